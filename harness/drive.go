@@ -36,7 +36,7 @@ func drive(ctx context.Context, run *live.Run) error {
 	watching, stopWatching := context.WithCancel(context.WithoutCancel(ctx))
 	defer run.Background.Wait()
 	defer stopWatching()
-	defer run.Rec.UpdateMeta(run.Limiter.Describe)
+	defer run.Rec.UpdateMeta(run.DescribeLimits)
 	if run.Cluster.Lost == nil {
 		return carryOut(ctx, watching, run)
 	}
@@ -80,6 +80,13 @@ func carryOut(ctx, ending context.Context, run *live.Run) (err error) {
 	if err := final.Heal(ending, run); err != nil {
 		return err
 	}
+	// The final reads mustn't compete with the load's connections. After faults, closing a client program could delay the recovery's timing.
+	run.Connections.CloseIdle()
+	if run.ConnectionPerRequest && run.StartsPrograms() && len(run.Plan.Schedule) == 0 {
+		if err := kind.Close(); err != nil {
+			return err
+		}
+	}
 	recovered := final.Read(ending, run, watching)
 	return final.Collect(ending, run, !recovered)
 }
@@ -119,7 +126,7 @@ func loadAndBreak(ctx context.Context, run *live.Run, kind load.Kind) {
 	run.Rec.UpdateMeta(func(m *history.Meta) {
 		m.LoadEnd, m.Interrupted = min(end, run.LoadEnd()), ctx.Err() != nil
 		run.Reigns.Describe(m)
-		run.Limiter.Describe(m)
+		run.DescribeLimits(m)
 	})
 	run.FinishedAt.Store(int64(end))
 }

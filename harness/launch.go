@@ -1,10 +1,13 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
@@ -18,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -51,8 +55,11 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	activities := survey.WatchActivities(&plan, &spec)
 	values := survey.TraceValues(&plan, rec)
 
+	budget := quota.NewBudget(&plan)
+	defer budget.Connections.Close()
+
 	launched := cfg.waits().For("the members to start")
-	c, err := cfg.Driver.Launch(valuetrace.With(ctx, values), spec)
+	c, err := cfg.Driver.Launch(storebudget.With(valuetrace.With(ctx, values), budget), spec)
 	launched()
 	if err != nil {
 		return err
@@ -66,6 +73,9 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	run := live.New(c, plan, rec, logs.own)
 	run.Folder, run.Plan.Meta.Nodes = r.Run, c.Nodes
 	run.Resources, run.Waits, run.Values = resources, cfg.waits(), values
+	if c.Capacity != nil {
+		run.Budget, run.Connections = budget, &budget.Connections
+	}
 	if err := cfg.hideData(run, r); err != nil {
 		return err
 	}
@@ -86,16 +96,18 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	loading, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	defer context.AfterFunc(ctx, func() { run.Interrupted.Store(true) })()
-	guard, err := quota.NewGuard(ctx, c, &run.Plan, cfg.Quota, func() { stop(nil) })
+	guard, err := quota.NewGuard(ctx, c, &run.Plan, run.Budget, cfg.Quota, func() { stop(nil) })
 	defer func() { r.Space = guard.Space() }()
 	if err != nil {
 		return err
 	}
-	run.Allowance = guard.Allowance()
+	finishGuard := sync.OnceValue(guard.Watch(context.WithoutCancel(ctx)))
+	defer finishGuard()
+	cfg.announcePace(run)
 	run.Plan.Dial = c.DialProxy // what else is sent shows the members themselves
 	if programs != nil {
-		if err := useClientProgram(ctx, run, programs, cfg.waiting); err != nil {
-			return err
+		if err := useClientProgram(loading, run, programs, cfg.waiting); err != nil {
+			return cmp.Or(finishGuard(), err)
 		}
 	}
 	if c.Dial == nil {
@@ -111,7 +123,6 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 		defer footprint.SteadyHeap()()
 	}
 	finishMonitor := monitor.Start(loading, stop, run, watched)
-	finishGuard := guard.Watch(context.WithoutCancel(ctx))
 	var leaks *survey.LeakSearch
 	if cfg.Inventory != nil && cfg.Scenario.Checker.Leaks {
 		leaks = survey.SearchLeaks(loading, cfg.Inventory, c, run.Plan.Warmup+run.Plan.Duration)
@@ -132,7 +143,24 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	}
 	var noticed error
 	r.Online, noticed = finishMonitor()
-	return errors.Join(finishGuard(), err, noticed, survey.WriteValues(run))
+	cleanedUp := run.Waits.For("the cleanup")
+	outOfSpace := finishGuard()
+	cleanedUp()
+	if guard.Evicted() { // the store was configured to do that, so a missing key isn't a lost write
+		rec.UpdateMeta(func(m *history.Meta) { m.Lossy = true })
+	}
+	return errors.Join(outOfSpace, err, noticed, survey.WriteValues(run))
+}
+
+// announcePace says so if the budget's pace makes a preloaded benchmark take much longer than its load.
+func (cfg Config) announcePace(run *live.Run) {
+	const noticeable = 30 // seconds
+	keys, rate := plans.KeySpace(run.Plan.Loads), run.Budget.Rate()
+	preloads := slices.ContainsFunc(run.Plan.Loads, func(l Load) bool { return l.Workload.Setup != nil })
+	if preloads && run.Budget.LimitsSpace() && rate > 0 && float64(keys)/rate > noticeable {
+		cfg.waiting(fmt.Sprintf("each pass over the %d keys takes %.0f s at %.0f/s; to save time, raise --max-rate or lower --key-space-size",
+			keys, float64(keys)/rate, rate))
+	}
 }
 
 // waiting shows what keeps the load from beginning.

@@ -26,7 +26,7 @@ func tryBesideData(ctx context.Context, run *live.Run, store trial.Store) (trial
 	}
 	run.View.Prefix = keyprefix.New()
 	tried, err = tryWithPrefix(ctx, run, store)
-	tried.Warnings = append(tried.Warnings, "the store already had data, so this run's keys start with "+run.View.Prefix)
+	tried.Notes = append(tried.Notes, "the store already had data, so this run's keys start with "+run.View.Prefix)
 	return tried, err
 }
 

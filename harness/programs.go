@@ -27,6 +27,11 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 		p.Dial, c.Dial = run.View.Dial(programs.DialLoad), programs.Program.Restrain(c.Dial)
 		return nil
 	}
+	builtIn := programs.Program.BuiltIn
+	run.ConnectionPerRequest = builtIn == nil || builtIn.API.Is(described.HTTP) || builtIn.API.Is(described.Redis)
+	if builtIn != nil {
+		builtIn.Pool, builtIn.Budget = run.Connections, run.Budget
+	}
 	supports := programs.Program.Supports
 	c.Dial, p.NoRanges = programs.DialBest, !slices.Contains(supports, history.Range.Function())
 	var tried trial.Outcome
@@ -48,7 +53,8 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 	for _, warning := range tried.Warnings {
 		programs.Warn(warning)
 	}
-	run.PresentKey = tried.PresentKey
+	run.PresentKey, run.Routed = tried.PresentKey, tried.Route.Reads || tried.Route.Writes
+	run.Rec.UpdateMeta(func(m *history.Meta) { m.Notes = tried.Notes })
 	finder := leaders.NewFinder(tried.Route)
 	if c.Leaderless && tried.Route.OneWriter {
 		c.Serving = finder.Leader
@@ -75,8 +81,8 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting func(string)) (trial.Outcome, error) {
 	p, c, program := &run.Plan, run.Cluster, &programs.Program
 	store := trial.Store{
-		Nodes: c.Nodes, Dial: c.Dial, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
-		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup,
+		Nodes: c.Nodes, Dial: c.Dial, Reach: c.Reach, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
+		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup, Budget: run.Budget,
 		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
 	store.DeletesAndSwaps = slices.ContainsFunc(p.Loads, func(l Load) bool {
@@ -119,13 +125,4 @@ func ownBuiltIn(p *Plan, client clients.Program) *clients.Program {
 	}
 	client.BuiltIn = own
 	return &client
-}
-
-// unusedConns returns a warning if a load's clients were meant to share connections, and the protocol doesn't allow that.
-func unusedConns(p *Plan, api *described.API) []string {
-	shares := func(l Load) bool { return l.Conns > 0 && l.Conns < l.Clients }
-	if api.Protocol == described.GRPC || !slices.ContainsFunc(p.Loads, shares) {
-		return nil
-	}
-	return []string{fmt.Sprintf("clients didn't share connections as the scenario's load.conns asks: with api: %s, each open request needs its own connection", api.Protocol)}
 }

@@ -122,18 +122,18 @@ func TestQuota(t *testing.T) {
 			says: "quota of 1.0 MiB", next: "defrag --cluster"},
 		{name: "space is reused", cluster: &filling{reported: cluster.Capacity{DBBytes: 2 * mib, QuotaBytes: 5 * mib}, compacts: true},
 			change: func(l *scenarios.Load) {
-				l.Rate, l.Duration = 0, time.Minute
-				l.Stages = []scenarios.Stage{{For: time.Minute, Rate: 150}}
+				l.Rate, l.Duration = 2, 6*time.Minute // the forecast ends after five minutes
+				l.Stages = []scenarios.Stage{{For: 5 * time.Minute, Rate: 2}, {For: time.Minute, Rate: 150}}
 			},
 			least: 5 * mib, most: 20 * mib, says: "checks passed"},
 		{name: "load can't fit", cluster: &filling{reported: cluster.Capacity{DBBytes: 1, QuotaBytes: 2 * mib}}, change: steady,
-			says: "wasn't started, because it needs at least 3.2 MiB", next: "run --val-size 128"},
+			says: "wasn't started, because it needs up to", next: "run --val-size 128"},
 		{name: "preload can't fit", cluster: &filling{reported: empty},
 			change: func(l *scenarios.Load) { l.Workloads, l.Keys.KeySpace = []string{"reads"}, 1_000_000 },
-			says:   "wasn't started, because it needs at least", next: "replay"},
-		{name: "preload is stopped", cluster: &filling{reported: empty},
+			says:   "wasn't started, because it needs up to", next: "replay"},
+		{name: "preload only fits without overhead", cluster: &filling{reported: empty},
 			change: func(l *scenarios.Load) { l.Workloads, l.Keys.KeySpace = []string{"reads"}, 3000 },
-			least:  1, most: 4 * mib, says: "the load ended early", next: "defrag --cluster"},
+			says:   "wasn't started, because it needs up to", next: "run --val-size 512"},
 		{name: "nearly full", cluster: &filling{reported: cluster.Capacity{DBBytes: 9 * mib, QuotaBytes: 10 * mib}},
 			says: "wasn't started, because the database is nearly full", next: "defrag --cluster"},
 		{name: "quota unknown", cluster: &filling{reported: cluster.Capacity{DBBytes: 3 << 30}},

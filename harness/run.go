@@ -118,7 +118,6 @@ func (cfg *Config) plan() (plan Plan, warnings []string, err error) {
 	}
 	if cfg.Client != nil && cfg.Client.BuiltIn != nil {
 		cfg.Client = ownBuiltIn(&plan, *cfg.Client)
-		warnings = append(warnings, unusedConns(&plan, cfg.Client.BuiltIn.API)...)
 	}
 	if cfg.Schedule != nil {
 		plan.Schedule, plan.Meta.Planned = cfg.Schedule, cfg.Schedule.Faults()

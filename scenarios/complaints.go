@@ -113,8 +113,8 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	}
 	if limit := s.Load.MaxRate; limit > 0 && limit < 1 {
 		say("load.max-rate", "expected at least 1/s, got %v", limit)
-	} else if limit > 0 && len(s.Claims) > 0 {
-		say("load.max-rate", "can't be used with claims, because dropped operations would hide latency; lower load.rate instead")
+	} else if limit > 0 && len(s.Claims) > 0 && (s.Load.Rate == 0 || s.Load.Rate >= limit) {
+		say("load.max-rate", "can't be used with claims unless it is above load.rate, because dropped operations would hide latency; lower load.rate instead")
 	}
 	if s.Load.Timeout <= 0 {
 		say("load.timeout", "must be above 0")

@@ -48,7 +48,7 @@ func benchCommand(a *app) *cobra.Command {
 		Args:              cobra.MaximumNArgs(3),
 		ValidArgsFunction: completeScenarios,
 	}
-	flags.addAll(cmd, runner.ClusterFlags, without(runner.LoadFlags, "max-rate"), runner.BenchFlags, runner.CheckFlags)
+	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.BenchFlags, runner.CheckFlags)
 	addBenchmarkFlags(cmd)
 	cmd.SetFlagErrorFunc(explainBenchFlag)
 	r := addRunning(cmd)
@@ -108,7 +108,7 @@ func benchCommand(a *app) *cobra.Command {
 				return err
 			}
 			store, _ := r.Store(s.Target.Name) // r.scenario has read it
-			r.note(benchmark.notes(cmd, s, store, len(elsewhere.Endpoints))...)
+			r.remarks = benchmark.notes(cmd, s, store, len(elsewhere.Endpoints))
 		}
 		if *against.base != "" {
 			return a.compareBuilds(cmd.Context(), r, against, rep, s)

@@ -18,7 +18,7 @@ func addEndpoints(cmd *cobra.Command) *existing.Cluster {
 	cmd.Flags().StringSliceVar(&e.Endpoints, "endpoints", nil, "endpoints of an existing cluster to measure: host:port, https://host:port, or unix://path; one for each member, or a load balancer")
 	cmd.Flags().BoolVar(&e.AllowWrites, "allow-writes", false,
 		"allow writes to the cluster at --endpoints, to keys that start with "+existing.Prefix+" (there must be none yet), or with a new prefix for a target file; they are removed afterwards")
-	cmd.Flags().Var(&e.Quota, "quota", "storage quota of the cluster at --endpoints, such as 8GiB; default: what its members report, or else 2GiB")
+	cmd.Flags().Var(&e.Quota, "quota", "storage quota or memory limit of the cluster at --endpoints, such as 8GiB; default: what its members report, or else 2GiB")
 	return e
 }
 

@@ -102,6 +102,7 @@ type running struct {
 	parallel bool              // several runs go on at once
 	halt     *halting          // of a replay; nil = it doesn't stop
 	existing *existing.Cluster // the zero value unless the cluster is already running
+	remarks  []string          // see followup.Record
 	space    *summary.Space    // what all runs so far have done to that cluster's database; nil = nothing
 	titles   map[string]string // what jobs test, by their names, if the scenario's target doesn't say that well
 }
@@ -206,13 +207,13 @@ func (r *running) conclude(recorded *harness.Recorded, s *scenarios.Scenario, si
 	notes, untested := r.notes.of(s.Name), r.untested.of(s.Name)
 	m, err := followup.Write(recorded.Run, followup.Record{
 		Build: builds(), Elsewhere: r.existing.Flags, Etcdctl: r.existing.Etcdctl, Placement: r.place, Generators: r.Generators,
-		Notes: notes, Untested: untested,
+		Notes: notes, Remarks: r.remarks, Untested: untested,
 	})
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()
 	}
 	return reports.Options{
-		Program: program(), Allow: *r.out.allow, Signal: signal, Warnings: notes, Forbidden: untested,
+		Program: program(), Allow: *r.out.allow, Signal: signal, Warnings: notes, Notes: r.remarks, Forbidden: untested,
 		Reproduce: m.Reproduce(recorded.Run, s, recorded.Schedule.String()),
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -144,7 +146,8 @@ func TestRunningStore(t *testing.T) {
 		t.Errorf("refused benchmarks sent %d writes", writes)
 	}
 	w.expect(0, bench, "already running at")
-	w.expect(5, bench+" --quota 2MiB", "the load ended early")
+	w.expect(0, bench+" --quota 2MiB", "already running at")
+	w.expect(5, strings.Replace(bench, "--total 200", "--rate 0 --duration 10m", 1)+" --quota 2MiB", "the load ended early")
 	w.expect(0, "cleanup", "nothing to clean up")
 	s.expectUnchanged(t)
 
@@ -239,5 +242,71 @@ func TestRunningStoreGetsAWrongPasswordAtMostTwice(t *testing.T) {
 	w.expect(5, runningBench+"--total 200 --allow-writes --endpoints "+server.URL, "the login failed")
 	if logins.Load() > 2 {
 		t.Errorf("the store got %d logins", logins.Load())
+	}
+}
+
+// behind returns the URL of a proxy for the store. intercept sees each request first, and may serve it with forward.
+func (s *runningStore) behind(t *testing.T, intercept func(w http.ResponseWriter, r *http.Request, forward http.Handler)) string {
+	address, err := url.Parse(s.url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	forward := httputil.NewSingleHostReverseProxy(address)
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { intercept(w, r, forward) }))
+	t.Cleanup(proxy.Close)
+	return proxy.URL
+}
+
+// One write of the preload and one delete are throttled, and another write takes effect although it seems to fail.
+func TestRunningStoreRetriesOutsideOfTheLoad(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits for late writes")
+	s, w := startRunningStore(t), newWorkspace(t, runningFile+runningDelete)
+	var puts, deletes atomic.Int64
+	proxy := s.behind(t, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		number := int64(0)
+		if count := map[string]*atomic.Int64{http.MethodPut: &puts, http.MethodDelete: &deletes}[r.Method]; count != nil {
+			number = count.Add(1)
+		}
+		switch number {
+		case 20:
+			w.Header().Set("Retry-After", "1")
+			w.WriteHeader(http.StatusTooManyRequests)
+		case 25:
+			forward.ServeHTTP(httptest.NewRecorder(), r)
+			w.WriteHeader(http.StatusGatewayTimeout)
+		default:
+			forward.ServeHTTP(w, r)
+		}
+	})
+	w.expect(0, strings.Replace(runningBench, "puts", "reads", 1)+"--total 200 --allow-writes --endpoints "+proxy, "2 in the preload")
+	s.expectUnchanged(t)
+}
+
+// A write times out, and takes effect right after the cleanup has deleted its key.
+func TestRunningStoreWithALateWrite(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits for late writes")
+	s, w := startRunningStore(t), newWorkspace(t, runningFile+runningDelete)
+	var puts atomic.Int64
+	var late atomic.Value // its path
+	var applied atomic.Bool
+	proxy := s.behind(t, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if r.Method == http.MethodPut {
+			if number := puts.Add(1); number == 100 {
+				late.Store(r.URL.Path)
+				w.WriteHeader(http.StatusGatewayTimeout)
+				return
+			}
+		}
+		forward.ServeHTTP(w, r)
+		if r.Method == http.MethodDelete && late.Load() == r.URL.Path && !applied.Load() {
+			applied.Store(true)
+			forward.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPut, r.URL.Path, strings.NewReader("late")))
+		}
+	})
+	w.expect(0, runningBench+"--total 200 --allow-writes --endpoints "+proxy, "PASS")
+	if s.expectUnchanged(t); !applied.Load() {
+		t.Error("the late write was never applied")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -34,6 +35,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	}
 	c.noteSecrets(store)
 	c.noteLiterals(store)
+	c.noteConns(req, store)
 	c.LeftOut = append(c.LeftOut, written.Remarks...)
 	r.separate(req, c, s, store)
 	r.fitStorm(req, c, store)
@@ -66,6 +68,18 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 		c.noteSteps("there is no release to switch to", left)
 	}
 	return nil
+}
+
+// noteConns says so if the user wants clients to share connections, and the protocol doesn't allow that. store may be nil.
+func (c *Checked) noteConns(req *Request, store *target.Store) {
+	s := c.Scenario
+	if store == nil || store.Described == nil || store.Described.Is(described.GRPC) || s.Target.Client != "" {
+		return
+	}
+	chosen := req.Has("load.conns") || req.ownFile()
+	if chosen && s.Load.Conns > 0 && s.Load.Conns < s.Load.Clients.For(s.Target.Nodes) {
+		c.note("load.conns doesn't limit the connections: with api: %s, each open request needs one; limit them with --clients", store.Described.Protocol)
+	}
 }
 
 // dropLate leaves out those of some planned faults that no longer fit into a shortened load, if any fault is left.

@@ -17,10 +17,29 @@ func (j *Judged) spareStore(f Facts) {
 		why = f.Overworked
 	case f.FewClients != "" && j.needsMoreClients(f.Recording):
 		why = f.FewClients
+	case j.Verdict == Missed && f.OwnErrors > 0 && j.holdsWithout(f.OwnErrors, f.Recording):
+		why = ownConnections
 	}
 	if why != "" {
 		j.Verdict, j.Why, j.Longer, j.Limited = Inconclusive, why, 0, true
 	}
+}
+
+const ownConnections = "the errors came from Whitewater's own connections; use fewer --clients, or raise the store's connection limit"
+
+// holdsWithout reports whether a claim would hold if some of its failed operations had succeeded.
+func (j *Judged) holdsWithout(errors int64, r *latency.Recording) bool {
+	failed := float64(r.Count(j.filter(history.Fail, history.Unknown)))
+	own, all := min(failed, float64(errors)), float64(max(1, j.due(r)))
+	switch {
+	case !j.Metric.PerOp || own == 0:
+		return false
+	case j.Unit == Share && j.Metric.Higher:
+		return j.Holds(min(1, j.Value+own/all))
+	case j.Unit == Share:
+		return j.Holds(max(0, j.Value-own/all))
+	}
+	return j.Unit == Rate && failed-own <= errorShare*all && j.Holds(j.Value*all/max(1, all-own))
 }
 
 // looksSlow reports whether the verdict is the one that a slower store would get, too.

@@ -75,6 +75,8 @@ type Facts struct {
 	Running bool
 	// FewClients says that operations had to wait for a client, and Overworked that sending them took too much CPU time.
 	FewClients, Overworked string
+	// OwnErrors counts the operations that failed because the load had used up a member's connections.
+	OwnErrors int64
 
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached
 }

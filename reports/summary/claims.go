@@ -17,6 +17,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
 		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: s.unlessHeldBack(opts.Planned),
+		OwnErrors: s.ownErrors(),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)
@@ -56,6 +57,10 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		s.figures = claims.Figures(facts, t.claims)
 	}
 	for _, c := range t.claims {
+		facts := facts
+		if c.Metric.Name == "sustained" && s.stalledAtCap(t.silences.in(c.Phase)) {
+			facts.FewClients = ""
+		}
 		judged := claims.Judge(c, facts, nil)
 		if why := cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)); why != "" { // the figures describe that, and not the store
 			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, why, 0, true

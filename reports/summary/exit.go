@@ -158,12 +158,12 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 		s.Warnings = append(s.Warnings, s.cut)
 	}
 	if s.Space != nil {
-		s.Warnings = append(s.Warnings, s.Space.Notes(s.Reproduce.Commands.Etcdctl)...)
+		s.Warnings = append(s.Warnings, s.Space.warnings(s.Reproduce.Commands.Etcdctl)...)
 	}
 	if r, ok := s.mainRefusal(); ok {
 		s.Warnings = append(s.Warnings, r.String())
 	}
-	s.Warnings = append(s.Warnings, s.withheld()...)
+	s.Warnings = slices.Concat(s.Warnings, s.withheld(), s.connectionWarnings())
 	if s.Meta.DeniedSince > s.Meta.LoadEnd { // the figures hold, but final reads are missing
 		s.Warnings = append(s.Warnings, credentialsExpired)
 	}

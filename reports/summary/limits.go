@@ -77,6 +77,10 @@ func (s *Summary) moreClients() string {
 	if m.ClientsLimitedBy != "" {
 		return ""
 	}
+	if m.ClientsCapped { // the number that a load starts with is always allowed
+		clients := 2 * (m.Clients + m.AddedClients)
+		return fmt.Sprintf("--clients %d..%d", clients, max(clients, m.MostClients))
+	}
 	if m.MostClients > units.MostClients/2 || m.SerialClient && m.MostClients > m.Clients {
 		return ""
 	}

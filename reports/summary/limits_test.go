@@ -82,3 +82,37 @@ func TestAWithheldLoadDecidesNoClaim(t *testing.T) {
 		}
 	}
 }
+
+// Errors from the run's own connections miss no claim, and don't excuse those of the store.
+func TestOwnConnectionsAreNotTheStoresErrors(t *testing.T) {
+	claim, err := claims.Parse("write.unknown_rate < 1%")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for other, want := range map[string]claims.Verdict{history.ConnectionLimit: claims.Inconclusive, "500 error": claims.Missed} {
+		h, _ := halfSent(t, 1000)
+		h.Meta.Unsent = nil
+		for i := 0; i < len(h.Ops); i += 10 {
+			h.Ops[i].Result, h.Ops[i+1].Result = history.Result{Error: history.ConnectionLimit}, history.Result{Error: other}
+		}
+		if got := summary.Summarise(h, nil, summary.Options{Claims: []claims.Claim{claim}}).Claims[0]; got.Verdict != want {
+			t.Errorf("with %q, the claim is %s: %s", other, got.Verdict, got.Why)
+		}
+	}
+}
+
+// No number of connections would have made up for a long stall.
+func TestAStallMissesASustainedRateAtTheConnectionCap(t *testing.T) {
+	for stall, want := range map[time.Duration]claims.Verdict{0: claims.Inconclusive, 3 * time.Second: claims.Missed} {
+		h, claim := halfSent(t, 0)
+		h.Meta.ClientsCapped = true
+		h.Ops[500].Return += stall
+		for i := 501; i < len(h.Ops); i++ {
+			h.Ops[i].Call += stall
+			h.Ops[i].Return += stall
+		}
+		if got := summary.Summarise(h, nil, summary.Options{Claims: []claims.Claim{claim}}).Claims[0]; got.Verdict != want {
+			t.Errorf("with a stall of %v, the claim is %s: %s", stall, got.Verdict, got.Why)
+		}
+	}
+}

@@ -24,6 +24,10 @@ func (s *Summary) Observed() []Scope {
 		{"majority", s.majorityParts()}, {"outage", s.outageParts()}, {"silence", s.silenceParts()},
 		{"errors", s.errorParts()}, {"prolonged", firstFew(s.prolongedParts())},
 		{"conflicts", s.conflictParts()}, {"expiry", s.expiry}, {"post-load", s.afterLoadParts()},
+		{"retries", s.retries.parts()}, {"space", s.Space.growth()},
+	}
+	for _, note := range s.notes {
+		all = append(all, Scope{"note", []string{note}})
 	}
 	return withParts(all)
 }

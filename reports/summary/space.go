@@ -14,10 +14,11 @@ type Space struct {
 	// WrittenBytes is an upper estimate of the space that the run's writes take.
 	WrittenBytes int64 `json:"written_bytes"`
 	QuotaBytes   int64 `json:"quota_bytes"`
-	QuotaAssumed bool  `json:"quota_assumed,omitempty"` // the member reports no quota, so etcd's default was used
+	QuotaAssumed bool  `json:"quota_assumed,omitempty"` // the member reports no quota, so etcd's default or its machine's memory was used
 	Revision     int64 `json:"revision"`                // of the store, after the clean-up
 	Stopped      bool  `json:"stopped,omitempty"`       // the load was ended, or not started, for lack of space
-	Alarm        bool  `json:"alarm,omitempty"`         // the cluster refuses writes
+	Alarm        bool  `json:"alarm,omitempty"`         // the cluster refuses writes, or evicts keys
+	InMemory     bool  `json:"in_memory,omitempty"`     // the sizes are those of the member's memory
 	// FittingValueBytes is a size of values with which a load that wasn't started would fit; 0 = there is none.
 	FittingValueBytes int64 `json:"fitting_value_bytes,omitempty"`
 }
@@ -31,26 +32,32 @@ func (s *Space) Then(next Space) *Space {
 }
 
 // Notes are the sentences that the cluster's operator should read. etcdctl is that program with the flags that reach the cluster.
-func (s *Space) Notes(etcdctl string) (notes []string) {
-	quota := units.Approximate(s.QuotaBytes)
-	if s.QuotaAssumed {
-		notes = append(notes, fmt.Sprintf("the cluster doesn't report a quota, so %s is assumed; set the real one with --quota", quota))
+func (s *Space) Notes(etcdctl string) []string {
+	return append(s.growth(), s.warnings(etcdctl)...)
+}
+
+// growth says by how much the run has left the database larger. s may be nil.
+func (s *Space) growth() []string {
+	if s == nil || s.InMemory || s.WrittenBytes == 0 || s.AfterBytes <= s.BeforeBytes {
+		return nil
 	}
+	return []string{fmt.Sprintf("the database grew by %s, from %s to %s",
+		units.Approximate(s.AfterBytes-s.BeforeBytes), units.Approximate(s.BeforeBytes), units.Approximate(s.AfterBytes))}
+}
+
+// warnings says what the operator should do. Reclaiming space disturbs other clients, so it is only worth it for a large part of the room.
+func (s *Space) warnings(etcdctl string) []string {
+	const largePart = 20
+	command, grown := s.reclaim(etcdctl), s.AfterBytes-s.BeforeBytes
 	switch {
-	case s.WrittenBytes == 0:
-		return notes
-	case s.AfterBytes == 0:
-		notes = append(notes, fmt.Sprintf("the cluster doesn't report the size of its database, which grew by up to %s", units.Approximate(s.WrittenBytes)))
-	case s.AfterBytes <= s.BeforeBytes:
-		return notes
-	default:
-		notes = append(notes, fmt.Sprintf("the database grew by %s, from %s to %s, and its quota is %s",
-			units.Approximate(s.AfterBytes-s.BeforeBytes), units.Approximate(s.BeforeBytes), units.Approximate(s.AfterBytes), quota))
+	case command == "":
+		return nil
+	case s.Stopped && s.QuotaAssumed:
+		return []string{fmt.Sprintf("the cluster doesn't report a quota, so %s is assumed; set the real one with --quota", units.Approximate(s.QuotaBytes))}
+	case s.Stopped, s.WrittenBytes == 0, grown < (s.QuotaBytes-s.BeforeBytes)/largePart: // after a stop, the command is the next step
+		return nil
 	}
-	if command := s.reclaim(etcdctl); command != "" && !s.Stopped { // otherwise it is the next step
-		notes = append(notes, "removing the keys frees no space; this command does, but it discards old revisions of all keys and briefly blocks each member: "+command)
-	}
-	return notes
+	return []string{"removing the keys frees no space; this command does, but it discards old revisions of all keys and briefly blocks each member: " + command}
 }
 
 // reclaim is the command that shrinks the members' databases. It goes on if the store was already compacted further.
@@ -69,9 +76,14 @@ func (s *Space) reclaim(etcdctl string) string {
 // steps are those that help after a load was stopped for lack of space.
 func (s *Space) steps(c Commands) []Step {
 	const sideEffects = "; it discards old revisions of all keys and briefly blocks each member"
+	makeRoom := Step{c.Replay, "tries again; first free some space in the store, or raise its limit"}
 	switch {
 	case s == nil || !s.Stopped:
 		return nil
+	case s.Alarm && c.Etcdctl == "":
+		return []Step{makeRoom}
+	case s.QuotaAssumed && c.Etcdctl == "":
+		return []Step{{c.Replay, "tries again; first make the load smaller, or pass the store's capacity as --quota"}}
 	case s.Alarm:
 		return []Step{{s.reclaim(c.Etcdctl), "frees space and lets the cluster accept writes again" + sideEffects}}
 	case s.FittingValueBytes > 0:
@@ -81,5 +93,5 @@ func (s *Space) steps(c Commands) []Step {
 	case s.WrittenBytes == 0 && s.QuotaAssumed, s.AfterBytes == 0 && c.Etcdctl == "":
 		return []Step{{c.Replay, "tries again; add --quota with the cluster's real quota"}}
 	}
-	return []Step{{s.reclaim(c.Etcdctl), "frees space in the database" + sideEffects}}
+	return []Step{{s.reclaim(c.Etcdctl), "frees space in the database" + sideEffects}, makeRoom}
 }

@@ -87,6 +87,8 @@ type Summary struct {
 	// LeadersSeen counts the leaders by what each said of itself, or by its answers to writes; 0 = nothing shows them.
 	LeadersSeen int
 
+	retries     RetriesLine
+	notes       []string
 	figures     map[string]units.Quantity // by name
 	coverage    []history.Coverage
 	chosen      []string // see Options.Chosen
@@ -103,8 +105,9 @@ type Summary struct {
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
 type Options struct {
-	Program     string // "whitewater 0.1.0"
-	Expect      string // "violation" inverts the verdict of the checks
+	Notes       []string // what helps to read the result; unlike Warnings, they need no action
+	Program     string   // "whitewater 0.1.0"
+	Expect      string   // "violation" inverts the verdict of the checks
 	Allow       []string
 	Chosen      []string // the checks that the user has named; one that had nothing to judge is a gap
 	Warnings    []string // sentences to be shown beside the verdict
@@ -223,6 +226,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.LeadersSeen, s.reelections = leadersSeen(h)
 	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" })
 	s.Outcomes, s.errors = s.outcomes(&t.outcomes), t.errors
+	s.retries, s.notes = t.retries.line(&h.Meta), slices.Concat(h.Meta.Notes, s.connectionNotes(), opts.Notes)
 	if !h.Meta.Untimed {
 		s.Points = t.points.points()
 	}

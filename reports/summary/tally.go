@@ -23,6 +23,7 @@ type Tally struct {
 	lastReturn time.Duration
 	outcomes   outcomeTally
 	errors     errorTally
+	retries    retryTally
 	points     pointTally
 	sent       sentTally
 	answers    moments.Sorter
@@ -90,6 +91,7 @@ func (t *Tally) Add(p *history.Piece) {
 			continue
 		}
 		t.yield.add(op)
+		t.retries.add(op)
 		t.unfamiliar.add(op)
 		if op = t.joiner.Join(op); op == nil {
 			continue

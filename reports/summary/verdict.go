@@ -34,7 +34,8 @@ type Document struct {
 	Reason     string   `json:"reason"`
 	Details    []string `json:"details,omitempty"` // lines that follow the reason
 	Expect     string   `json:"expect"`
-	Warnings   []string `json:"warnings,omitempty"` // what a reader needs to know beside the verdict
+	Warnings   []string `json:"warnings,omitempty"` // what the reader should act on
+	Notes      []string `json:"notes,omitempty"`    // what else helps to read the result
 	Untested   []string `json:"untested,omitempty"` // the gaps in Coverage that don't decide the verdict
 	Loop       string   `json:"loop"`               // "open" or "closed"
 	Seconds    float64  `json:"seconds"`
@@ -54,6 +55,7 @@ type Document struct {
 	Claims    []ClaimLine           `json:"claims"`
 	Ops       map[string]OpLine     `json:"ops"`
 	Yield     Yield                 `json:"yield,omitzero"`
+	Retries   RetriesLine           `json:"retries,omitzero"`
 	Latency   map[string]LatencySet `json:"latency_ms"`
 	ByMember  map[string]MemberLine `json:"by_member,omitempty"`
 	Leaders   int                   `json:"leaders,omitempty"`   // how many the run saw; missing if nothing shows them
@@ -213,6 +215,7 @@ func (s *Summary) Document() Document {
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
+		Retries: s.retries, Notes: s.notes,
 		Untested: s.Untested(), Coverage: s.Coverage(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}

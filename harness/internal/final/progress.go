@@ -59,6 +59,12 @@ func (f *reading) whileAnswered(ctx context.Context, period time.Duration) (_ co
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
+	if f.Budget != nil {
+		watching.Go(func() {
+			defer cancel()
+			f.awaitEarlyEnd(ctx)
+		})
+	}
 	watching.Go(func() {
 		defer cancel()
 		for {
@@ -71,6 +77,16 @@ func (f *reading) whileAnswered(ctx context.Context, period time.Duration) (_ co
 	return ctx, func() {
 		cancel()
 		watching.Wait()
+	}
+}
+
+// awaitEarlyEnd returns soon after the run was interrupted, or its store turned out to be full. Paced reads could take minutes, and the
+// cleanup waits for them.
+func (f *reading) awaitEarlyEnd(ctx context.Context) {
+	for f.Until(ctx, f.Rec.Now()+time.Second) == nil {
+		if spent := f.Budget.Spending(); f.Interrupted.Load() || spent.Exhausted || spent.Full != "" {
+			return
+		}
 	}
 }
 

@@ -136,7 +136,7 @@ func (f *reading) readersPerClient() int {
 // finalRepeats further attempts until one succeeds, so a member that is down costs little time.
 func (w *reader) finalRead(ctx context.Context, req history.Request) history.Op {
 	for attempt := 0; ; attempt++ {
-		w.run.Limiter.Wait(ctx)
+		w.run.Pace(ctx)
 		limited, cancel := context.WithTimeout(ctx, timeoutOf(w.run.Run, attempt))
 		w.Do(limited, history.Final, w.run.Rec.Now(), &req)
 		cancel()
@@ -149,6 +149,7 @@ func (w *reader) finalRead(ctx context.Context, req history.Request) history.Op 
 			return op
 		}
 		w.repeats++
+		w.run.UnmeasuredRetries.Add(1)
 	}
 }
 

@@ -141,7 +141,7 @@ func (r *rotation) readAll(ctx context.Context, node history.NodeID) bool {
 		w := r.Sender(node, r.clients[node])
 		pending.Go(func() {
 			for k := i; k < len(r.keys); k += readers {
-				r.Limiter.Wait(ctx)
+				r.Pace(ctx)
 				op := w.Now(ctx, history.Final, history.Request{Kind: history.Get, Key: r.keys[k]})
 				r.advance(ctx, &op.Result)
 				if op.Result.Outcome != history.OK || op.Answerer() != node {

@@ -69,7 +69,7 @@ var errUnserved = errors.New("the member serves no reads")
 
 // tryRead returns a new client that has read a key, or else a status's Unserved and Refusal.
 func (f *reading) tryRead(ctx context.Context, node history.NodeID, key string) (client cluster.Client, why, refusal string) {
-	f.Limiter.Wait(ctx)
+	f.Pace(ctx)
 	if f.StartsPrograms() { // the start doesn't count against the timeout, because a closed client's process is reused
 		if started, err := f.Cluster.Dial(ctx, node); err == nil {
 			started.Close()

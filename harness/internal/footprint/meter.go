@@ -3,6 +3,7 @@ package footprint
 
 import (
 	"bytes"
+	"maps"
 	"runtime"
 	"runtime/metrics"
 	"slices"
@@ -27,11 +28,14 @@ type Meter struct {
 // Start begins to measure.
 func (m *Meter) Start() { m.before = takeGauge() }
 
-// Beside has the meter measure other programs, too, if the members are processes of this one. Otherwise, they run on other machines, or would
-// count as other programs themselves.
+// Beside has the meter measure other programs, too, if the members are on this machine.
 func (m *Meter) Beside(c *cluster.Cluster) {
-	if c.Post == nil && c.Prefix == "" && !alarm.VirtualTime() {
+	switch {
+	case c.Post != nil || alarm.VirtualTime():
+	case c.Prefix == "":
 		m.others = &others{}
+	case slices.ContainsFunc(slices.Collect(maps.Values(c.Endpoints)), isLocal):
+		m.others = &others{includeStore: true, background: backgroundCores()}
 	}
 }
 

@@ -1,11 +1,15 @@
 package footprint
 
 import (
+	"context"
+	"net"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -17,6 +21,11 @@ type others struct {
 	elapsed   time.Duration
 	all, used time.Duration // processor time of all processes, and of other programs
 	peak      float64       // in cores
+
+	// includeStore says that the members aren't descendants of this process, so they count among the others. What those used without our
+	// load then stands in for the other programs, which misses any that only run during the load.
+	includeStore bool
+	background   float64 // in cores, before the run
 }
 
 // measure measures until end is called.
@@ -64,4 +73,24 @@ func (o *others) fidelity(f *summary.Fidelity) {
 	f.AllCPU = o.all.Seconds() / o.elapsed.Seconds()
 	f.OtherCPU = o.used.Seconds() / o.elapsed.Seconds()
 	f.OtherCPUPeak = max(o.peak, f.OtherCPU)
+	if o.includeStore {
+		f.OtherCPU = min(f.OtherCPU, o.background, backgroundCores())
+		f.OtherCPUPeak = f.OtherCPU
+	}
+}
+
+// backgroundCores takes a moment to measure how many cores other processes use.
+func backgroundCores() float64 {
+	const moment = 300 * time.Millisecond
+	var o others
+	end := o.measure()
+	_ = sleep.For(context.Background(), moment) // it can't fail
+	end()
+	return o.used.Seconds() / max(o.elapsed, moment).Seconds()
+}
+
+// isLocal reports whether an endpoint is a Unix socket, or is on the loopback interface.
+func isLocal(endpoint string) bool {
+	host, _, _ := net.SplitHostPort(endpoint)
+	return strings.HasPrefix(endpoint, "unix:") || host == "localhost" || net.ParseIP(host).IsLoopback()
 }

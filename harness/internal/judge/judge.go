@@ -138,7 +138,7 @@ func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts
 		opts.Warnings = append(opts.Warnings, slowedByAssertions)
 	}
 	if way := r.History.Meta.Detour; way != "" {
-		opts.Warnings = append(opts.Warnings, "latencies are higher than those of the store: all requests passed "+way)
+		opts.Notes = append(opts.Notes, "latencies are higher than those of the store: all requests passed "+way)
 	}
 	return r.withWork(r.withStory(opts))
 }

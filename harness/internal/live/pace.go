@@ -21,9 +21,24 @@ func (r *Run) newLimiter() *throttle.Limiter {
 	})
 }
 
+// Pace blocks until a request outside of the load may be sent, or until ctx ends.
+func (r *Run) Pace(ctx context.Context) {
+	if r.Budget != nil {
+		r.Budget.Wait(ctx)
+		return
+	}
+	r.Limiter.Wait(ctx)
+}
+
+// DescribeLimits records how the run's requests were limited.
+func (r *Run) DescribeLimits(m *history.Meta) {
+	r.Limiter.Describe(m)
+	m.ConnectionLimit, m.UnmeasuredRetries = r.Connections.LearnedLimit(), r.UnmeasuredRetries.Load()
+}
+
 // Ask sends a request without recording it. The timeout begins when the rate limit admits the request.
 func (r *Run) Ask(ctx context.Context, client cluster.Client, req history.Request, timeout time.Duration) history.Result {
-	r.Limiter.Wait(ctx)
+	r.Pace(ctx)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return r.send(ctx, client, &req)
@@ -33,6 +48,7 @@ func (r *Run) send(ctx context.Context, client cluster.Client, req *history.Requ
 	ticket := r.Limiter.Begin(req)
 	result := client.Do(ctx, *req)
 	r.Limiter.End(ticket, &result)
+	r.Budget.Returned(req, &result)
 	return result
 }
 

@@ -15,28 +15,29 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
-	"github.com/whitewater-kv/whitewater/harness/internal/quota"
 	"github.com/whitewater-kv/whitewater/harness/internal/throttle"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Run is a plan being carried out on a running cluster.
 type Run struct {
-	Plan      plans.Plan
-	Choices   plans.Choices // of the plan
-	Cluster   *cluster.Cluster
-	Rec       *history.Recorder
-	Log       *slog.Logger
-	Folder    *store.Run // nil = the run has none
-	Meter     *footprint.Meter
-	Allowance *quota.Allowance  // limits the writes to an existing cluster; nil = no limit
-	Limiter   *throttle.Limiter // nil = requests are neither limited nor observed
-	Startup   time.Duration     // see history.Meta
-	Stormy    bool              // the schedule has a storm
-	Waits     *Waits            // nil = long waits aren't shown
+	Plan    plans.Plan
+	Choices plans.Choices // of the plan
+	Cluster *cluster.Cluster
+	Rec     *history.Recorder
+	Log     *slog.Logger
+	Folder  *store.Run // nil = the run has none
+	Meter   *footprint.Meter
+	Budget  *storebudget.Budget // of an existing cluster; nil = the cluster is the run's own
+	Limiter *throttle.Limiter   // nil = requests are neither limited nor observed
+	Startup time.Duration       // see history.Meta
+	Stormy  bool                // the schedule has a storm
+	Waits   *Waits              // nil = long waits aren't shown
 	Access
 	Resources
 
@@ -56,6 +57,8 @@ type Run struct {
 	Polls     Polls
 	// Acknowledged counts the puts that have succeeded at face value, in a run with a storm.
 	Acknowledged atomic.Int64
+	// UnmeasuredRetries is that of history.Meta.
+	UnmeasuredRetries atomic.Int64
 	// Interrupted says that the user waits for the run to end, so it isn't extended for more evidence.
 	Interrupted atomic.Bool
 
@@ -76,6 +79,10 @@ type Access struct {
 	PresentKey     string
 	LeaderReads    bool // only the leader serves reads
 	NoTransactions bool // the load's clients can't send them, so a preload has plain writes
+
+	Connections *connpool.Pool // of the built-in clients
+	// ConnectionPerRequest says that each open request may need its own connection, and Routed that all of them may go to one member.
+	ConnectionPerRequest, Routed bool
 }
 
 // New returns a run whose load hasn't begun.
@@ -85,6 +92,7 @@ func New(c *cluster.Cluster, plan plans.Plan, rec *history.Recorder, log *slog.L
 		Meter: new(footprint.Meter), Stormy: plan.Schedule.HasStorm(),
 	}
 	r.Limiter = r.newLimiter()
+	r.Connections = &connpool.Pool{UnderFaults: len(plan.Schedule) > 0 || len(r.Choices.Program) > 0}
 	return r
 }
 

@@ -158,8 +158,10 @@ func (s *Sender) Complete(req *history.Request, result history.Result) {
 	if c := s.run.Cluster; acknowledged && c.Serving != nil && slices.Contains(c.Nodes, s.Last.Answerer()) {
 		s.run.Reigns.SeeWrite(&s.Last)
 	}
-	s.run.Allowance.Returned(req, &s.Last.Result)
 	if s.Last.Result.Outcome == history.Unknown {
-		s.process = s.run.Rec.Process()
+		s.Renew()
 	}
 }
+
+// Renew has the sender go on as a new process.
+func (s *Sender) Renew() { s.process = s.run.Rec.Process() }

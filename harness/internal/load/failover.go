@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 )
 
 // reconnectWait is how long a request waits if no member accepts a connection.
@@ -51,7 +52,7 @@ func (f *failover) Do(ctx context.Context, req history.Request) history.Result {
 			return refusal
 		}
 		if result, sent := f.elsewhere(ctx, req); sent {
-			return result
+			return leaders.WithAttempts(result, []history.Attempt{{Node: f.nodes[0], Error: refusal.Error}})
 		}
 		if sleep.For(ctx, reconnectWait) != nil {
 			return refusal

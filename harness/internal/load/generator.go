@@ -12,12 +12,12 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
-	"github.com/whitewater-kv/whitewater/harness/internal/quota"
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -46,7 +46,7 @@ type order struct {
 	Clock   bool
 	Shut    map[history.NodeID]time.Duration
 	Stop    bool
-	Limit   int64 // of the generator's allowance
+	Limit   int64 // of the generator's budget
 }
 
 // task is a generator's part of the load. Workloads lose their functions on the way and are found by name.
@@ -60,7 +60,7 @@ type task struct {
 	Warmup, Duration, Timeout time.Duration
 	Seed                      uint64
 	View                      view.View
-	Limited                   bool // the generator has an allowance
+	Limited                   bool // the generator has an budget
 	Failover                  bool
 }
 
@@ -74,7 +74,7 @@ type news struct {
 	Done    bool          // the load has ended, and this is all of it
 	CPU     time.Duration // spent for the load
 	Pause   time.Duration // the longest one for garbage collection; only when done
-	Spent   quota.Spending
+	Spent   storebudget.Spending
 	Clients clientUse // only when done
 }
 
@@ -106,14 +106,14 @@ func (g *Generator) obey(o order) (n news, err error) {
 	case o.Clock:
 		return news{Now: g.part.Rec.Now()}, nil
 	case o.Start > 0:
-		g.part.Allowance.Set(o.Limit)
+		g.part.Budget.SetRoom(o.Limit)
 		g.start(o.Start)
 		return n, nil
 	case g.done == nil:
 		return n, errors.New("the load hasn't been started")
 	}
 	g.part.Gates.Set(o.Shut)
-	g.part.Allowance.Set(o.Limit)
+	g.part.Budget.SetRoom(o.Limit)
 	if o.Stop {
 		g.stop()
 	}
@@ -144,7 +144,8 @@ func (g *Generator) prepare(t *task) error {
 	rec := history.NewPartRecorder(g.began.Add(t.Epoch), t.Part+1, t.Parts+1)
 	run := live.New(&cluster.Cluster{Nodes: t.Nodes, Dial: t.View.Dial(dial)}, plan, rec, slog.New(slog.DiscardHandler))
 	if t.Limited {
-		run.Allowance = quota.NewAllowance(t.Loads, func() { g.stop() })
+		run.Budget = storebudget.New(0)
+		run.Budget.LimitSpace(storebudget.Revisions, plans.KeySpace(t.Loads), func() { g.stop() })
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), prepareTimeout)
 	defer cancel()
@@ -178,7 +179,7 @@ func (g *Generator) report() news {
 		n.Done, n.Pause, n.Clients = true, g.part.Meter.LongestPause(), clientUseOf(g.part.groups)
 	default:
 	}
-	n.Through, n.Spent = g.part.Rec.Now(), g.part.Allowance.Spending()
+	n.Through, n.Spent = g.part.Rec.Now(), g.part.Budget.Spending()
 	records := g.part.Rec.Drain()
 	returned := map[int]bool{}
 	for _, r := range records {

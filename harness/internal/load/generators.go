@@ -115,7 +115,7 @@ func (g *generators) assign(ctx context.Context) error {
 	var preparing sync.WaitGroup
 	for i, r := range g.all {
 		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: g.targets, Ways: r.ways, Loads: plan.Loads, Failover: plan.Meta.Failover,
-			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: g.View, Limited: g.Allowance != nil}
+			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: g.View, Limited: g.Budget.LimitsSpace()}
 		preparing.Go(func() {
 			epoch, err := r.epoch(ctx, g.Rec)
 			if err == nil {
@@ -180,8 +180,8 @@ func (g *generators) Send(ctx context.Context) {
 
 // follow starts a generator and receives what it records until its load ends.
 func (g *generators) follow(ctx context.Context, r *remote) error {
-	outlive, allowance := context.WithoutCancel(ctx), g.Allowance
-	if _, err := r.limited(outlive, order{Start: g.Start, Limit: allowance.Share(len(g.all))}); err != nil {
+	outlive, budget := context.WithoutCancel(ctx), g.Budget
+	if _, err := r.limited(outlive, order{Start: g.Start, Limit: budget.Share(len(g.all))}); err != nil {
 		return err
 	}
 	tick := time.NewTicker(newsEvery)
@@ -197,7 +197,7 @@ func (g *generators) follow(ctx context.Context, r *remote) error {
 		if err := r.compare(outlive, g.Rec); err != nil {
 			return err
 		}
-		n, err := r.limited(outlive, order{Shut: g.Gates.All(), Stop: ctx.Err() != nil, Limit: allowance.Share(len(g.all))})
+		n, err := r.limited(outlive, order{Shut: g.Gates.All(), Stop: ctx.Err() != nil, Limit: budget.Share(len(g.all))})
 		if err != nil {
 			return err
 		}
@@ -211,7 +211,7 @@ func (g *generators) follow(ctx context.Context, r *remote) error {
 			}
 		}
 		r.received.Add(records, n.Through)
-		allowance.Add(r.last.Spent, n.Spent)
+		budget.Add(r.last.Spent, n.Spent)
 		n.Journal = nil
 		r.last = n
 		if n.Done {

@@ -10,7 +10,8 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 )
 
-// Kind is a way to send the load of a run. Its methods are called in this order. Close is also called after an error.
+// Kind is a way to send the load of a run. Its methods are called in this order. Close is also called after an error, and may
+// be called twice.
 type Kind interface {
 	// Traits says what the rest of the run must know about the load.
 	Traits() Traits

@@ -16,10 +16,11 @@ import (
 // once would otherwise get most of them, and a slow one hardly any.
 //
 // A free worker takes the lane's next operation, and waits until it is due. So an operation is only late if all workers are busy, and
-// there is no queue that could grow. Before the last free worker sends, the lane adds another one, up to the load's limit.
+// there is no queue that could grow. Before the last free worker sends, the lane adds another one, up to the limits of the load and
+// of its governor.
 type lane struct {
 	group   *loadWorkers
-	first   []*worker // that it starts with; they never rest
+	first   []*worker // that it starts with; they only rest if the governor says so
 	working *sync.WaitGroup
 
 	mu       sync.Mutex
@@ -30,12 +31,12 @@ type lane struct {
 	until    time.Duration  // when the load would go on if it had no end
 
 	free      int       // workers whose operations aren't due yet
-	resting   []*worker // added ones that aren't needed now
+	resting   []*worker // those that aren't needed or allowed now
 	size      int       // all workers
 	starting  bool      // a process for another worker
 	stuck     bool      // no worker can be added, whatever the limit is
-	exhausted bool      // there is no free worker, and none could be added at once
-	limitedBy string    // the machine's limit that has kept it from adding a worker; "" = none
+	capped    bool      // the governor has kept it from adding a worker
+	limitedBy string    // the limit that has kept it from adding a worker; "" = none
 	waits     waitTally
 	unsent    []int64 // see history.Meta
 }
@@ -48,6 +49,8 @@ type turn struct {
 	early   bool // it is one of the lane's first, so the store had little else to do
 	crowded bool // the lane has about as many operations in flight as it can have
 	waited  bool // it was due before a worker was free
+	overdue bool // it was already late when the workers ran out, because this process was held up
+	clients int  // how many workers were active
 }
 
 // startOpenLoop starts the workers of a load that has a pace.
@@ -87,11 +90,14 @@ func (l *lane) place(n int) int {
 // start has a worker send operations until none is left for it. The caller holds mu.
 func (l *lane) start(ctx context.Context, w *worker) {
 	next, more := l.take()
+	if next.waited && l.group.governor != nil { // otherwise, its rest would look like a delay of the load generator
+		w.Renew()
+	}
 	l.working.Go(func() {
 		w.limits = &timeouts{parent: ctx, limit: w.run.Plan.Timeout}
 		defer w.limits.close()
 		for more && l.carryOut(ctx, w, next) {
-			next, more = l.next(w)
+			next, more = l.next(w, next)
 		}
 		if !more && w == l.first[0] { // the load lasts until the next operation would be due, or its rate would seem higher than it is
 			_ = w.run.Until(ctx, l.until)
@@ -101,10 +107,15 @@ func (l *lane) start(ctx context.Context, w *worker) {
 
 // next returns a worker's next operation. An added worker rests while there are enough others, because some requests depend on what
 // their worker has seen recently.
-func (l *lane) next(w *worker) (turn, bool) {
+func (l *lane) next(w *worker, last turn) (turn, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if w.place >= l.group.load.Clients && l.free >= len(l.first) {
+	if w.unobserved {
+		w.unobserved = false
+		l.observe(last, &w.Last)
+	}
+	needless := w.place >= l.group.load.Clients && l.free >= len(l.first)
+	if needless || l.active() > l.allowed() && w != l.first[0] {
 		l.resting = append(l.resting, w)
 		return turn{}, false
 	}
@@ -130,13 +141,21 @@ func (l *lane) take() (turn, bool) {
 	}
 	l.taken++
 	l.free++
-	l.exhausted = l.exhausted && due < run.Rec.Now()
+	if l.waits.exhausted && due >= run.Rec.Now() {
+		l.waits.exhausted = false
+		if g := l.group.governor; g != nil && l.waits.episode >= minBatch {
+			g.caughtUp()
+		}
+	}
+	exhausted := l.waits.exhausted
 	nearLimit := l.size > len(l.first) && l.place(l.size+earlyOperations) >= l.group.load.MostClients
 	return turn{
 		due:     due,
 		early:   l.taken <= earlyOperations && !l.overtime,
-		crowded: l.exhausted || nearLimit && l.free == 1 && len(l.resting) == 0,
-		waited:  l.exhausted,
+		crowded: exhausted || nearLimit && l.free == 1 && len(l.resting) == 0,
+		waited:  exhausted,
+		overdue: exhausted && due < l.waits.exhaustedAt-heldUp,
+		clients: l.active(),
 	}, true
 }
 
@@ -173,11 +192,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 		return false
 	}
 	w.load(max(t.due, w.pausedUntil), req)
-	if t.early || t.crowded {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		l.waits.add(t, &w.Last, run.LoadStart, l.size)
-	}
+	w.unobserved = true
 	return true
 }
 
@@ -216,9 +231,7 @@ func (l *lane) leave(t turn) {
 		l.unsent = append(l.unsent, 0)
 	}
 	l.unsent[second]++
-	if t.waited {
-		l.waits.waited++
-	}
+	l.waits.count(t)
 }
 
 // occupy notes that a worker is about to send, and sees to it that another one is free.
@@ -233,13 +246,19 @@ func (l *lane) occupy(ctx context.Context) {
 	if l.free >= spare || !l.hasMore() {
 		return
 	}
-	if last := len(l.resting) - 1; last >= 0 {
-		l.start(ctx, l.resting[last])
+	switch last := len(l.resting) - 1; {
+	case l.active() >= l.allowed():
+		l.noteCap()
+	case last >= 0:
+		w := l.resting[last]
 		l.resting = l.resting[:last]
-	} else if l.place(l.size) < l.group.load.MostClients && !l.starting && !l.stuck {
+		l.start(ctx, w)
+	case l.place(l.size) < l.group.load.MostClients && !l.starting && !l.stuck:
 		l.grow(ctx)
 	}
-	l.exhausted = l.free == 0
+	if l.free == 0 {
+		l.waits.exhaust(l.group.Rec.Now())
+	}
 }
 
 // hasMore reports whether another worker would get an operation. The caller holds mu.

@@ -5,12 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/padding"
 )
 
 // preloadWriters is how many plain writes of a preload are under way at most. One at a time, ten thousand keys would take
@@ -92,13 +96,43 @@ func preloadEach(ctx context.Context, workers []*worker, writes []history.Reques
 	return cmp.Or(errs...)
 }
 
+// A write of a running store's preload is tried up to preloadAttempts times, at least preloadPause apart.
+const preloadAttempts, preloadPause = 8, time.Second
+
+// preload sends one request of a setup. A running store may be busy with other clients, so it gets several attempts, each of which is an
+// operation of its own.
 func (w *worker) preload(ctx context.Context, req history.Request) error {
-	if !w.run.Allowance.Admit(&req) {
-		return errors.New("the database has no room for the workload's keys")
+	for attempt := 1; ; attempt++ {
+		w.run.Pace(ctx)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if !w.run.Budget.Admit(&req) {
+			return errors.New("the database has no room for the workload's keys")
+		}
+		op := w.Now(ctx, history.Warmup, req)
+		if op.Result.Outcome == history.OK {
+			return nil
+		}
+		hopeless := slices.Contains([]string{history.PermissionDenied, history.LoginRefused, "request too large", "too many operations"}, op.Result.Error)
+		if w.run.Budget == nil || hopeless || attempt == preloadAttempts || w.run.Until(ctx, op.Call+preloadPause) != nil {
+			return fmt.Errorf("%s at %s: %s", req.Kind, w.Node, op.Result.Error)
+		}
+		w.run.UnmeasuredRetries.Add(1)
+		req = withOtherValues(req)
 	}
-	w.run.Limiter.Wait(ctx)
-	if op := w.Now(ctx, history.Warmup, req); op.Result.Outcome != history.OK {
-		return fmt.Errorf("%s at %s: %s", req.Kind, w.Node, op.Result.Error)
+}
+
+// withOtherValues returns a copy of a request whose values differ. The first attempt may still take effect, and checks tell writes apart
+// by their values.
+func withOtherValues(req history.Request) history.Request {
+	if req.Kind == history.Put {
+		name := req.Value[:strings.LastIndexByte(req.Value, '-')+1]
+		req.Value = padding.Value(fmt.Appendf(nil, "%s%x", name, crc32.ChecksumIEEE([]byte(req.Key+req.Value))), len(req.Value))
 	}
-	return nil
+	req.Then = slices.Clone(req.Then)
+	for i := range req.Then {
+		req.Then[i] = withOtherValues(req.Then[i])
+	}
+	return req
 }

@@ -9,19 +9,47 @@ import (
 )
 
 // If all clients are busy, either they are too few or the store is at its capacity. In the first case, the store answers as fast as it
-// did at the start. In the second, requests spend most of their time in its queues, and more clients would only make those longer.
+// did at the start. In the second, requests spend most of their time in its queues, and more clients would only make those longer. The
+// first requests may be slow, too, so a governor's experiment is better evidence.
 const (
 	earlyOperations = 8   // of a lane; they show the latency of a store without queues
 	congestedFactor = 5   // times that latency
 	congestedShare  = .75 // of the operations at the limit of clients must be so slow, or get no answer
 	manyClients     = 400 // of a lane
+	// stalledClients is how many clients must get no response at all for that to be a stall. Fewer may all have drawn slow requests.
+	stalledClients = 16
+	// heldUp is how late an operation must be, although a client was free, to show that this process didn't run.
+	heldUp = 100 * time.Millisecond
 )
 
 // waitTally counts the operations of a lane that had to wait for a client.
 type waitTally struct {
-	early         []time.Duration // latencies, in ascending order
-	waited        int64
-	crowded, slow int64 // operations that were sent at the limit of clients, and those of them that were slow
+	exhausted   bool // operations have had to wait since exhaustedAt
+	exhaustedAt time.Duration
+	episode     int // how many have returned since then
+	lastReturn  time.Duration
+
+	early               []time.Duration // latencies, in ascending order
+	waited, overdue     int64           // see turn
+	crowded, slow       int64           // operations that were sent at the limit of clients, and those of them that were slow
+	backlogged, stalled time.Duration   // for how long operations waited, and for how much of that the member was silent
+}
+
+// exhaust notes that there is no free worker, and that none could be added at once.
+func (w *waitTally) exhaust(now time.Duration) {
+	if !w.exhausted {
+		w.exhausted, w.exhaustedAt, w.episode = true, now, 0
+	}
+}
+
+// count takes an operation of the measured load, whether or not it was sent.
+func (w *waitTally) count(t turn) {
+	if t.waited {
+		w.waited++
+	}
+	if t.overdue {
+		w.overdue++
+	}
 }
 
 // add takes an operation that has returned.
@@ -31,17 +59,42 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients
 		w.early = append(w.early, took)
 		slices.Sort(w.early)
 	}
+	servedAtFirst := len(w.early) > earlyOperations/2 // otherwise, it isn't the load that keeps the store from answering
+	if w.exhausted {
+		w.episode++
+		gap := max(0, op.Return-max(w.lastReturn, w.exhaustedAt))
+		silent := clients >= stalledClients && op.Return-w.lastReturn >= took/2
+		w.backlogged += gap
+		if silent && servedAtFirst && took >= 2*w.usualLatency() {
+			w.stalled += gap
+		}
+	}
+	w.lastReturn = max(w.lastReturn, op.Return)
 	if !t.crowded || op.Call < loadStart {
 		return
 	}
-	if t.waited {
-		w.waited++
-	}
+	w.count(t)
 	w.crowded++
-	servedAtFirst := len(w.early) > earlyOperations/2 // otherwise, it isn't the load that keeps the store from answering
 	if servedAtFirst && (!answered || took >= w.congestedLatency(clients)) {
 		w.slow++
 	}
+}
+
+// isCongested reports whether the member was mostly silent or slow while operations waited.
+func (w *waitTally) isCongested() bool {
+	stalled, slow := float64(w.stalled)/float64(max(1, w.backlogged)), 0.0
+	if w.crowded >= earlyOperations {
+		slow = float64(w.slow) / float64(w.crowded)
+	}
+	return stalled+(1-stalled)*slow >= congestedShare
+}
+
+// usualLatency returns the latency of the member without queues, or 0 if that isn't known.
+func (w *waitTally) usualLatency() time.Duration {
+	if len(w.early) == 0 {
+		return 0
+	}
+	return w.early[len(w.early)*2/3]
 }
 
 // congestedLatency returns from which latency on a request has mostly waited in the store. A load that needs many clients begins
@@ -50,7 +103,7 @@ func (w *waitTally) congestedLatency(clients int) time.Duration {
 	if clients >= manyClients {
 		return 2 * w.early[0]
 	}
-	return congestedFactor * w.early[len(w.early)*2/3]
+	return congestedFactor * w.usualLatency()
 }
 
 // clientUse is how the loads of a process have used their clients; see history.Meta.
@@ -59,6 +112,7 @@ type clientUse struct {
 	Waited, Congested int64
 	Unsent            []int64
 	LimitedBy         string
+	Capped            bool
 }
 
 // clientUseOf may be called when the workers have ended.
@@ -70,8 +124,10 @@ func clientUseOf(groups []*loadWorkers) (use clientUse) {
 			use.LimitedBy = cmp.Or(use.LimitedBy, l.limitedBy)
 			use.Waited += w.waited
 			use.Unsent = addUp(use.Unsent, l.unsent)
-			if w.crowded >= earlyOperations && float64(w.slow) >= congestedShare*float64(w.crowded) {
-				use.Congested += w.waited
+			use.Capped = use.Capped || l.capped
+			saturated, known := group.governor.isSaturated()
+			if saturated || !known && w.isCongested() {
+				use.Congested += w.waited - w.overdue
 			}
 		}
 	}
@@ -81,6 +137,7 @@ func clientUseOf(groups []*loadWorkers) (use clientUse) {
 func (u clientUse) addTo(m *history.Meta) {
 	m.AddedClients += u.Added
 	m.ClientsLimitedBy = cmp.Or(m.ClientsLimitedBy, u.LimitedBy)
+	m.ClientsCapped = m.ClientsCapped || u.Capped
 	m.Waited += u.Waited
 	m.Congested += u.Congested
 	m.Unsent = addUp(m.Unsent, u.Unsent)

@@ -16,15 +16,7 @@ const (
 
 // wakeupLead returns how early the workers of some loads are woken.
 func wakeupLead(loads []plans.Load) time.Duration {
-	total := 0.0
-	for _, load := range loads {
-		peak := load.Rate
-		for _, stage := range load.Stages {
-			peak = max(peak, stage.Rate)
-		}
-		total += peak
-	}
-	return min(maxLead, time.Duration(maxSpinShare*float64(time.Second)/max(total, 1)))
+	return min(maxLead, time.Duration(maxSpinShare*float64(time.Second)/max(plans.PeakRate(loads), 1)))
 }
 
 // waitUntil waits for a planned start, or for the end of the load. Any lateness would count as the store's latency.

@@ -23,6 +23,7 @@ type worker struct {
 	patience *rand.Rand // decides when it gives up; nil = it never does
 	// pausedUntil is the end of the last pause that its generator asked for. No operation is due before that.
 	pausedUntil time.Duration
+	unobserved  bool // its lane has yet to see its last operation
 }
 
 // newWorker returns the worker with this place among all clients of the load.
@@ -89,7 +90,7 @@ func (w *worker) request(ctx context.Context) (history.Request, bool) {
 func (w *worker) load(due time.Duration, request history.Request) {
 	w.current = request
 	req := &w.current
-	if !w.run.Allowance.Admit(req) {
+	if !w.run.Budget.Admit(req) {
 		return
 	}
 	ctx := w.limits.begin()
@@ -112,7 +113,7 @@ func (w *worker) load(due time.Duration, request history.Request) {
 func (w *worker) finishOperation(ctx context.Context) {
 	for w.Last.IsStep() {
 		req, ok := w.next(w.Last)
-		if !ok || !w.run.Allowance.Admit(&req) {
+		if !ok || !w.run.Budget.Admit(&req) {
 			return
 		}
 		w.run.Limiter.Charge()

@@ -24,6 +24,7 @@ type Workloads struct {
 	targets     []history.NodeID // the members that get the load
 	part, parts int              // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
 	groups      []*loadWorkers
+	governor    *governor     // nil = open loops add clients up to their limits
 	alarm       *alarm.Clock  // wakes the workers of open loops on time; nil = plain timers do
 	lead        time.Duration // see wakeupLead
 
@@ -71,6 +72,7 @@ func (k *Workloads) Send(ctx context.Context) {
 		k.alarm, k.lead = alarm.Open(), wakeupLead(k.Plan.Loads)
 		defer k.alarm.Close()
 	}
+	k.governor = k.newGovernor()
 	var working sync.WaitGroup
 	for _, group := range k.groups {
 		k.startWorkers(ctx, &working, group)
@@ -86,6 +88,7 @@ func (k *Workloads) Close() error {
 		closing.Go(func() { client.Close() })
 	}
 	closing.Wait()
+	k.opened = nil
 	return nil
 }
 

@@ -141,6 +141,14 @@ func LargestPair(loads []Load) (bytes int64) {
 	return bytes
 }
 
+// KeySpace is the number of keys that the loads choose from.
+func KeySpace(loads []Load) (keys int) {
+	for _, l := range loads {
+		keys += l.Params.KeySpace
+	}
+	return keys
+}
+
 // HasWatchers reports whether a load is a benchmark that says how many watchers it has.
 func HasWatchers(l Load) bool { return l.Params.Watchers > 0 && l.Workload.Takes("load.watchers") }
 

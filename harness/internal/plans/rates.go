@@ -31,3 +31,15 @@ func keepsRate(s *scenarios.Scenario) bool {
 	endsWithPause := len(stages) > 0 && stages[len(stages)-1].Rate == 0
 	return s.Name != summary.HuntScenario && !s.Faults.HasStorm() && !endsWithPause
 }
+
+// PeakRate returns the highest rate of some open loops together.
+func PeakRate(loads []Load) (total float64) {
+	for _, load := range loads {
+		peak := load.Rate
+		for _, stage := range load.Stages {
+			peak = max(peak, stage.Rate)
+		}
+		total += peak
+	}
+	return total
+}

@@ -2,39 +2,81 @@ package quota
 
 import (
 	"cmp"
-	"fmt"
+	"math"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
 
-// forecastHorizon is how much of a load is forecast. Kubernetes compacts every five minutes, after which etcd reuses the space, so a longer
-// load may fit although it writes more than the quota.
-const forecastHorizon = 5 * time.Minute
+// compactionHorizon is how much of a load is forecast for a store with revisions. Kubernetes compacts every five minutes, after which etcd
+// reuses the space, so a longer load may fit although it writes more than the quota.
+const compactionHorizon = 5 * time.Minute
 
-// forecast is what a plan is known to write before it begins: its preload, and the first minutes of a load with a fixed rate or total.
+const (
+	// nameBytes is the size of the name that makes a value unique, which even a smaller value has.
+	nameBytes = 24
+	// A trial writes up to trialValues of the load's size, and trialBytes in small ones.
+	trialValues, trialBytes = 12, 8 << 10
+	// rewrittenValues is how many values one commit may copy to new pages. A leaf of etcd's database holds up to four values of any size, and
+	// both the load's last commit and the cleanup rewrite one.
+	rewrittenValues = 8
+)
+
+// forecast is what a plan is known to write before it begins: its preload, and a load with a fixed rate or total. It uses the costs that
+// the budget charges, so a load that is forecast to fit isn't stopped.
 type forecast struct {
+	storage              storebudget.Storage
 	puts, keys           float64
 	keyBytes, valueBytes int
 }
 
-func forecastOf(plan *plans.Plan) (f forecast) {
+// forecastOf forecasts up to horizon of the load.
+func forecastOf(plan *plans.Plan, storage storebudget.Storage, horizon time.Duration) forecast {
+	f := forecast{storage: storage}
 	for _, l := range plan.Loads {
-		ops := float64(l.Total)
-		if plans.IsOpen(l) && len(l.Stages) == 0 {
-			due := l.Rate * min(plan.Warmup+plan.Duration, forecastHorizon).Seconds()
-			ops = min(due, cmp.Or(ops, due))
-		}
-		puts := ops * putsPerRequest(plan, l)
+		ops, keySpace := plannedOperations(plan, l, horizon), float64(l.Params.KeySpace)
+		perRequest := putsPerRequest(plan, l)
+		puts := ops * perRequest
 		if l.Workload.Setup != nil {
-			puts += float64(l.Params.KeySpace)
+			puts += keySpace
 		}
-		f.puts, f.keys = f.puts+puts, f.keys+min(puts, float64(l.Params.KeySpace))
-		f.keyBytes, f.valueBytes = max(f.keyBytes, l.Params.KeySize), max(f.valueBytes, l.Params.ValSize)
+		keys := min(puts, keySpace+ops*insertShare(l))
+		if ops == 0 && perRequest > 0 && storage == storebudget.InMemory { // such a store is fast enough for a closed loop to write all keys
+			keys = keySpace
+		}
+		f.puts, f.keys = f.puts+puts, f.keys+keys
+		f.keyBytes, f.valueBytes = max(f.keyBytes, l.Params.KeySize, nameBytes), max(f.valueBytes, l.Params.ValSize, nameBytes)
 	}
 	return f
+}
+
+// plannedOperations returns 0 if the number isn't known.
+func plannedOperations(plan *plans.Plan, l plans.Load, horizon time.Duration) float64 {
+	if !plans.IsOpen(l) {
+		return float64(l.Total)
+	}
+	ops, rate, left := 0.0, l.Rate, min(plan.Duration, max(0, horizon-plan.Warmup))
+	for _, stage := range l.Stages {
+		span := min(stage.For, left)
+		ops += (rate + stage.Rate) / 2 * span.Seconds()
+		rate, left = stage.Rate, left-span
+	}
+	ops += rate * left.Seconds()
+	if l.Poisson {
+		ops += 3 * math.Sqrt(ops)
+	}
+	return l.Rate*plan.Warmup.Seconds() + min(ops, cmp.Or(float64(l.Total), ops))
+}
+
+// insertShare returns the share of a load's operations that create keys outside of its key space.
+func insertShare(l plans.Load) float64 {
+	total := 0
+	for _, weight := range l.Params.Mix {
+		total += weight
+	}
+	return float64(l.Params.Mix["insert"]) / float64(max(1, total))
 }
 
 // putsPerRequest samples a workload. It doesn't see puts that depend on earlier answers.
@@ -47,46 +89,33 @@ func putsPerRequest(plan *plans.Plan, l plans.Load) float64 {
 	return float64(puts) / samples
 }
 
-// leastBytes is the size of the keys and values alone.
-func (f forecast) leastBytes() int64 {
-	return int64(min(f.puts*float64(f.keyBytes+f.valueBytes), 1<<62))
+// bytes is an upper estimate of the space that the writes need.
+func (f forecast) bytes() int64 {
+	record := float64(f.storage.Cost(f.keyBytes + f.valueBytes))
+	total := (f.puts+trialValues)*record + trialBytes
+	switch f.storage {
+	case storebudget.InMemory:
+		total = (f.keys+trialValues)*record + trialBytes
+	case storebudget.Revisions:
+		total = f.puts*record + f.keys*float64(f.storage.Cost(f.keyBytes)) + float64(f.margin())
+	}
+	return int64(min(total, 1<<62))
+}
+
+// margin is the part of bytes that no request is charged for.
+func (f forecast) margin() int64 {
+	if f.storage != storebudget.Revisions {
+		return 0
+	}
+	return rewrittenValues * int64(f.keyBytes+f.valueBytes)
 }
 
 // fittingValueBytes returns a smaller size of values with which the writes are sure to fit, or 0 if there is none.
 func (f forecast) fittingValueBytes(room int64) int64 {
-	const smallest = 16
-	for size := f.valueBytes / 2; size >= smallest; size /= 2 {
-		cost := (f.puts+rewrittenValues)*float64(recordCost(f.keyBytes+size)) + f.keys*float64(recordCost(f.keyBytes))
-		if cost <= float64(room) {
-			return int64(size)
+	for f.valueBytes /= 2; f.valueBytes >= nameBytes; f.valueBytes /= 2 {
+		if f.bytes() <= room {
+			return int64(f.valueBytes)
 		}
 	}
 	return 0
-}
-
-// connectionsFor returns an error if the plan's connections would leave a member too few file descriptors for its other clients, its
-// peers, and its log.
-func connectionsFor(plan *plans.Plan, endpoint string, member cluster.Capacity) error {
-	const socketsPerClient = 2 // Whitewater's own client has a second connection for requests about leases
-	members, generators := len(plan.Meta.Nodes), max(plan.Meta.Generators, 1)
-	if plans.ChoicesOf(plan).ToLeader || plan.Meta.Failover { // all connections reach this member
-		members = 1
-	}
-	needed, hint := int64(0), "let the clients share fewer connections with --conns"
-	for _, l := range plan.Loads {
-		conns := min(cmp.Or(l.Conns, l.Clients), l.Clients)
-		needed += int64(socketsPerClient * max((conns+members-1)/members, generators))
-		if plans.HasWatchers(l) {
-			needed += int64(plans.Share(plans.Streams(l), 0, len(plan.Meta.Nodes)))
-			hint += ", or ask for fewer --watchers"
-		}
-	}
-	if member.MaxFiles == 0 || member.OpenFiles+needed <= member.MaxFiles/100*usablePercent {
-		return nil
-	}
-	return &cluster.EnvironmentError{
-		Doing: fmt.Sprintf("open up to %d connections to %s", needed, endpoint),
-		Err:   fmt.Errorf("it uses %d of its %d file descriptors, and a benchmark stays below %d%%", member.OpenFiles, member.MaxFiles, usablePercent),
-		Hint:  hint,
-	}
 }

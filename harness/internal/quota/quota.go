@@ -1,4 +1,4 @@
-// Package quota keeps a load from filling an existing cluster.
+// Package quota fits a run's budget to the capacity of an existing cluster.
 package quota
 
 import (
@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -35,19 +36,19 @@ const (
 	measureEvery = 250 * time.Millisecond
 	// commitWait is long enough for etcd to commit the last writes to its database, which it does every 100 ms.
 	commitWait = 200 * time.Millisecond
-	// rewrittenValues is how many values one commit may copy to new pages. A leaf of etcd's database holds up to four values of any size, and
-	// both the load's last commit and the clean-up rewrite one.
-	rewrittenValues = 8
+	// stopPercent is the part of a memory limit at which the load stops. Our own keys and connections stay below it.
+	stopPercent = 90
 )
 
-// Guard keeps a load from filling an existing cluster. It measures the members' databases, and sets the workers' allowance to the
+// Guard keeps a load from filling an existing cluster. It measures the members' databases, and sets the budget to the
 // room that is left. Measurements alone would come too late: a fast load writes hundreds of megabytes between two of them.
 type Guard struct {
-	cluster   *cluster.Cluster
-	given     Quota
-	allowance *Allowance
-	margin    int64 // see rewrittenValues
-	fitting   int64 // see summary.Space.FittingValueBytes
+	cluster *cluster.Cluster
+	given   Quota
+	budget  *storebudget.Budget
+	writes  forecast
+	buffers int64 // the part of an in-memory store's room that is set aside for connections
+	fitting int64 // see summary.Space.FittingValueBytes
 
 	mu        sync.Mutex
 	databases []*database
@@ -57,64 +58,75 @@ type Guard struct {
 type database struct {
 	node        history.NodeID
 	first, last cluster.Capacity
-	// answered is the allowance's count from just before the last measurement. included is the count up to which that measurement is sure
+	// answered is the budget's count from just before the last measurement. included is the count up to which that measurement is sure
 	// to contain the writes.
 	answered, included int64
 }
 
-// NewGuard checks that an existing cluster has the capacity for a plan. If the plan writes, it returns the guard of the cluster's space, even
-// with an error. stop ends the load.
-func NewGuard(ctx context.Context, c *cluster.Cluster, plan *plans.Plan, given Quota, stop func()) (*Guard, error) {
-	if c.Capacity == nil {
+// NewGuard checks that an existing cluster has the capacity for a plan, and sets the budget's limits. If the plan writes, it returns the
+// guard of the cluster's space, even with an error. stop ends the load. budget is nil for a launched cluster.
+func NewGuard(ctx context.Context, c *cluster.Cluster, plan *plans.Plan, budget *storebudget.Budget, given Quota, stop func()) (*Guard, error) {
+	if budget == nil {
 		return nil, nil
 	}
 	readOnly := plan.Meta.ExistingKeys != ""
-	g := &Guard{cluster: c, given: given, allowance: NewAllowance(plan.Loads, stop), margin: rewrittenValues * plans.LargestPair(plan.Loads)}
+	g := &Guard{cluster: c, given: given, budget: budget}
 	for _, node := range c.Nodes {
 		capacity, err := c.Capacity(ctx, node)
 		if err != nil && !readOnly { // serializable reads also work with a learner, or without a leader
 			return nil, &cluster.EnvironmentError{Doing: "measure the database", Err: err}
 		}
-		if err := connectionsFor(plan, c.Endpoints[node], capacity); err != nil {
+		g.databases = append(g.databases, &database{node: node, first: capacity, last: capacity})
+	}
+	if !readOnly {
+		if err := g.limitSpace(plan, stop); err != nil {
+			return g, err
+		}
+	}
+	for _, d := range g.databases {
+		if err := g.limitConnections(plan, d); err != nil {
 			return nil, err
 		}
-		g.databases = append(g.databases, &database{node: node, first: capacity, last: capacity})
 	}
 	if readOnly {
 		return nil, nil
 	}
-	g.update()
-	return g, g.roomFor(plan)
+	return g, nil
 }
 
-// Allowance returns what the workers must ask before they write; nil if there is no guard.
-func (g *Guard) Allowance() *Allowance {
-	if g == nil {
-		return nil
-	}
-	return g.allowance
-}
-
-// roomFor returns an error if it is already clear that the plan's writes don't fit.
-func (g *Guard) roomFor(plan *plans.Plan) error {
-	if g.allowance.alarm.Load() {
-		return errors.New("the load wasn't started: " + alarmRaised)
-	}
+// limitSpace returns an error unless the plan's known writes fit.
+func (g *Guard) limitSpace(plan *plans.Plan, stop func()) error {
 	d := g.fullest()
-	room := g.room(d)
+	storage, horizon := storebudget.Opaque, plans.NoTimeLimit
+	if d.first.InMemory {
+		storage = storebudget.InMemory
+	} else if g.cluster.Dial != nil { // the driver has a client for etcd's API
+		storage = storebudget.Revisions
+	}
+	if storage == storebudget.Revisions && d.first.DBBytes > 0 {
+		horizon = compactionHorizon
+	}
+	g.writes = forecastOf(plan, storage, horizon)
+	room, needed := g.room(d), g.writes.bytes()
+	if d.first.InMemory {
+		g.buffers = max(0, room-needed) / 2
+	}
+	g.budget.LimitSpace(storage, plans.KeySpace(plan.Loads), stop)
+	g.update()
+	if sign := g.budget.Spending().Full; sign != "" {
+		return errors.New("the load wasn't started: " + describeFull(sign))
+	}
 	reusable := d.last.DBBytes - cmp.Or(d.last.InUseBytes, d.last.DBBytes)
-	writes := forecastOf(plan)
-	needed := writes.leastBytes() + g.margin
-	if room > g.margin && needed <= room+reusable {
+	if room > g.writes.margin() && needed <= room+reusable {
 		return nil
 	}
-	g.allowance.exhausted.Store(true)
-	if room <= 0 {
+	g.budget.Exhaust()
+	if room <= 0 && d.last.DBBytes > 0 {
 		return fmt.Errorf("the load wasn't started, because the database is nearly full: %s", g.describe(d))
 	}
-	g.fitting = writes.fittingValueBytes(room)
-	return fmt.Errorf("the load wasn't started, because it needs at least %s and there is room for %s: %s",
-		units.Approximate(needed), units.Approximate(room), g.describe(d))
+	g.fitting = g.writes.fittingValueBytes(room)
+	return fmt.Errorf("the load wasn't started, because it needs up to %s and there is room for %s: %s",
+		units.Approximate(needed), units.Approximate(max(0, room)), g.describe(d))
 }
 
 // Watch measures the databases until the returned function is called, which also finishes the guard. g may be nil.
@@ -147,27 +159,44 @@ func (g *Guard) Watch(ctx context.Context) (finish func() error) {
 
 // measure updates what is known about a database. If the member doesn't answer, its last size stands, and all writes since then count in full.
 func (g *Guard) measure(ctx context.Context, d *database) {
-	answered := g.allowance.answered.Load()
+	answered := g.budget.Spending().Bytes
 	now, err := g.cluster.Capacity(ctx, d.node)
 	if err != nil || now.DBBytes == 0 && d.last.DBBytes > 0 {
 		return
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	// The sizes change only when the member commits. A commit since the last measurement has included all that was answered before it.
-	if now.DBBytes != d.last.DBBytes || now.InUseBytes != d.last.InUseBytes {
-		d.included = d.answered
+	// The sizes change only when the member commits. A commit since the last measurement has included all that was answered before it. It has
+	// also included writes that cost as much as the database has grown, or those would count twice.
+	committed := now.DBBytes != d.last.DBBytes || now.InUseBytes != d.last.InUseBytes
+	if committed && !now.InMemory {
+		d.included = max(d.answered, min(answered, d.included+now.DBBytes-d.last.DBBytes))
 	}
 	d.last, d.answered = now, answered
 	g.update()
 }
 
-// update sets the allowance by the last measurements.
+// update sets the budget's room by the last measurements, and stops the load at any sign of a full store.
 func (g *Guard) update() {
-	g.allowance.Set(g.limit(g.fullest()))
-	if slices.ContainsFunc(g.databases, func(d *database) bool { return d.last.Alarm }) {
-		g.allowance.raiseAlarm()
+	g.budget.SetRoom(g.limit(g.fullest()))
+	for _, d := range g.databases {
+		quota, _ := g.quota(d)
+		switch {
+		case d.last.Alarm:
+			g.budget.StopBecauseFull(history.OutOfSpace)
+		case d.evicted():
+			g.budget.StopBecauseFull(evicting)
+		case d.last.InMemory && d.last.DBBytes > quota/100*stopPercent:
+			g.budget.Exhaust()
+		}
 	}
+}
+
+func (d *database) evicted() bool { return d.last.Evictions > d.first.Evictions }
+
+// Evicted reports whether a member has dropped keys during the run, which may have been the run's own. g may be nil.
+func (g *Guard) Evicted() bool {
+	return g != nil && slices.ContainsFunc(g.databases, (*database).evicted)
 }
 
 // fullest is the database that leaves the load the least room.
@@ -175,14 +204,21 @@ func (g *Guard) fullest() *database {
 	return slices.MinFunc(g.databases, func(a, b *database) int { return cmp.Compare(g.limit(a), g.limit(b)) })
 }
 
-// limit is the allowance's limit if only this database counted.
-func (g *Guard) limit(d *database) int64 { return d.included + g.room(d) - g.margin }
+// limit is the budget's room if only this database counted.
+func (g *Guard) limit(d *database) int64 {
+	return d.included + g.room(d) - g.writes.margin() - g.buffers
+}
 
-// room is by how much a database may grow beyond its last measurement.
+// room is by how much a database may grow beyond the writes that it includes.
 func (g *Guard) room(d *database) int64 {
-	quota, _ := g.quota(d)
-	if d.last.DBBytes == 0 {
+	quota, assumed := g.quota(d)
+	switch {
+	case d.last.DBBytes == 0:
 		return quota/100*blindPercent - g.given.WrittenBytes
+	case d.first.InMemory && assumed: // other programs use the machine's memory, too
+		return min(quota/100*blindPercent, quota/100*usablePercent-d.first.DBBytes)
+	case d.first.InMemory:
+		return quota/100*usablePercent - d.first.DBBytes
 	}
 	return quota/100*usablePercent - d.last.DBBytes
 }
@@ -192,24 +228,42 @@ func (g *Guard) quota(d *database) (bytes int64, assumed bool) {
 	if reported > 0 && given > 0 {
 		return min(reported, given), false
 	}
-	return cmp.Or(reported, given, cluster.DefaultQuotaBytes), reported == 0 && given == 0
+	return cmp.Or(reported, given, d.first.MachineBytes, cluster.DefaultQuotaBytes), reported == 0 && given == 0
 }
 
 // describe explains the limit of a database.
 func (g *Guard) describe(d *database) string {
-	bytes, _ := g.quota(d)
-	endpoint, quota := g.cluster.Endpoints[d.node], units.Approximate(bytes)
-	if d.last.DBBytes == 0 {
+	bytes, assumed := g.quota(d)
+	endpoint, quota, size := g.cluster.Endpoints[d.node], units.Approximate(bytes), units.Approximate(d.last.DBBytes)
+	switch {
+	case d.last.DBBytes == 0 && assumed:
+		return fmt.Sprintf("%s doesn't report its capacity, so a benchmark writes at most %s", endpoint, units.Approximate(bytes/100*blindPercent))
+	case d.last.DBBytes == 0:
 		return fmt.Sprintf("%s doesn't report the size of its database, so a benchmark writes at most %d%% of the quota of %s", endpoint, blindPercent, quota)
+	case d.first.InMemory && assumed:
+		return fmt.Sprintf("%s uses %s of memory and has no limit, so a benchmark adds at most %d%% of its machine's %s", endpoint, size, blindPercent, quota)
+	case d.first.InMemory:
+		return fmt.Sprintf("%s uses %s of memory, and a benchmark stays below %d%% of its limit of %s", endpoint, size, usablePercent, quota)
 	}
-	return fmt.Sprintf("the database at %s has %s, and a benchmark stays below %d%% of the quota of %s",
-		endpoint, units.Approximate(d.last.DBBytes), usablePercent, quota)
+	return fmt.Sprintf("the database at %s has %s, and a benchmark stays below %d%% of the quota of %s", endpoint, size, usablePercent, quota)
 }
 
-const alarmRaised = "the cluster has raised a NOSPACE alarm, and rejects all clients' writes until space is freed and the alarm is disarmed"
+const evicting = "the store reached its memory limit, and evicted keys"
+
+// describeFull explains the first sign of a full store.
+func describeFull(sign string) string {
+	switch sign {
+	case history.OutOfSpace:
+		return "the cluster has raised a NOSPACE alarm, and rejects all clients' writes until space is freed and the alarm is disarmed"
+	case evicting:
+		return sign
+	}
+	return "the store is full, and rejected a write: " + sign
+}
 
 // finish cleans up and measures the databases once more. It returns an error if the load was ended for lack of space.
 func (g *Guard) finish(ctx context.Context) error {
+	limit := g.describe(g.fullest())
 	if g.cluster.CleanUp != nil {
 		g.cluster.CleanUp()
 	}
@@ -219,11 +273,11 @@ func (g *Guard) finish(ctx context.Context) error {
 		measuring.Go(func() { g.measure(ctx, d) })
 	}
 	measuring.Wait()
-	switch {
-	case g.allowance.alarm.Load():
-		return errors.New(alarmRaised)
-	case g.allowance.exhausted.Load():
-		return fmt.Errorf("the load ended early, because further writes might fill the database: %s", g.describe(g.fullest()))
+	switch spent := g.budget.Spending(); {
+	case spent.Full != "":
+		return errors.New(describeFull(spent.Full))
+	case spent.Exhausted:
+		return fmt.Errorf("the load ended early, because further writes might fill the database: %s", limit)
 	}
 	return nil
 }
@@ -233,9 +287,9 @@ func (g *Guard) Space() *summary.Space {
 	if g == nil {
 		return nil
 	}
-	d, spent := g.fullest(), g.allowance.Spending()
-	s := &summary.Space{BeforeBytes: d.first.DBBytes, AfterBytes: d.last.DBBytes, WrittenBytes: spent.Answered, Revision: d.last.Revision,
-		Stopped: spent.Exhausted || spent.Alarm, Alarm: spent.Alarm, FittingValueBytes: g.fitting}
+	d, spent := g.fullest(), g.budget.Spending()
+	s := &summary.Space{BeforeBytes: d.first.DBBytes, AfterBytes: d.last.DBBytes, WrittenBytes: spent.Bytes, Revision: d.last.Revision,
+		Stopped: spent.Exhausted || spent.Full != "", Alarm: spent.Full != "", InMemory: d.first.InMemory, FittingValueBytes: g.fitting}
 	s.QuotaBytes, s.QuotaAssumed = g.quota(d)
 	return s
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -45,8 +46,17 @@ func (e *Cluster) borrow(ctx context.Context, access etcd.Access, spec cluster.S
 	l := &Loan{access: access, run: spec.Dir, own: spec.Own, err: e.Log}
 	id, err := vacant(ctx, c, filepath.Dir(filepath.Dir(spec.Dir)))
 	l.remove = func(ctx context.Context) error {
-		_, _, err := etcd.Remove(ctx, access, etcd.Leftover{Cluster: id, Mark: markOf(l.run), Leases: l.requestedLeases()})
-		return err
+		sweep := func() (bool, error) {
+			removed, _, err := etcd.Remove(ctx, access, etcd.Leftover{Cluster: id, Mark: markOf(l.run), Leases: l.requestedLeases()})
+			return removed > 0, err
+		}
+		if _, err := sweep(); err != nil {
+			return err
+		}
+		stalled := func() bool {
+			return anyStalled(ctx, c.Nodes, func(ctx context.Context, node history.NodeID) { _, _ = c.Capacity(ctx, node) })
+		}
+		return l.budget.AwaitLateWrites(ctx, stalled, sweep)
 	}
 	if err == nil {
 		err = e.begin(ctx, l, c, Debt{Cluster: id})
@@ -67,6 +77,8 @@ func (e *Cluster) borrow(ctx context.Context, access etcd.Access, spec cluster.S
 
 // begin records a debt before the first write, and has the cluster repay it when it is closed.
 func (e *Cluster) begin(ctx context.Context, l *Loan, c *cluster.Cluster, d Debt) error {
+	l.budget = storebudget.From(ctx)
+	d.Rate = l.budget.Rate()
 	if err := l.note(e, d); err != nil {
 		return err
 	}

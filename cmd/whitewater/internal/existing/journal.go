@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
 
 // journalFile lists the keys that a run may have written to a running store, one on each line.
@@ -28,14 +29,15 @@ type journal struct {
 	sent    atomic.Bool  // some write has left its client
 	dirty   atomic.Bool  // some write may have taken effect
 
-	mu      sync.Mutex
-	known   map[string]bool
-	refusal error // why no more writes are allowed
+	mu       sync.Mutex
+	known    map[string]bool
+	doubtful map[string]bool // keys with a write that may take effect after it has returned
+	refusal  error           // why no more writes are allowed
 }
 
 func createJournal(dir string) (*journal, error) {
 	file, err := os.Create(filepath.Join(dir, journalFile))
-	return &journal{file: file, known: map[string]bool{}}, err
+	return &journal{file: file, known: map[string]bool{}, doubtful: map[string]bool{}}, err
 }
 
 // readJournal returns the recorded keys that begin with a prefix.
@@ -60,7 +62,7 @@ type journaled struct {
 
 // Do only sends a write if its keys are on record.
 func (c journaled) Do(ctx context.Context, r history.Request) history.Result {
-	if r.ReadOnly() {
+	if r.ReadOnly() || r.Kind == history.Delete {
 		return c.Client.Do(ctx, r)
 	}
 	c.journal.pending.Add(1)
@@ -74,6 +76,11 @@ func (c journaled) Do(ctx context.Context, r history.Request) history.Result {
 	}
 	if !described.Rejected(result) {
 		c.journal.dirty.Store(true)
+	}
+	if storebudget.MayTakeEffectLater(&r, &result) {
+		c.journal.mu.Lock()
+		defer c.journal.mu.Unlock()
+		verdict.EachPut(&r, func(put verdict.Pair) { c.journal.doubtful[put.Key] = true })
 	}
 	return result
 }

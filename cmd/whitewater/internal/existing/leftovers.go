@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -18,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -35,6 +37,7 @@ type Debt struct {
 	User         string     `json:"user,omitempty"`
 	PasswordFile string     `json:"password_file,omitempty"`
 	Cluster      uint64     `json:"cluster"`
+	Rate         float64    `json:"rate,omitempty"` // the pace of the run's budget
 
 	// These are only set for a store without etcd's API.
 	Target    string `json:"target,omitempty"`     // the path of its target file
@@ -50,8 +53,9 @@ func markOf(run string) string { return run[strings.LastIndexByte(run, '-')+1:] 
 type Loan struct {
 	access etcd.Access
 	remove func(context.Context) error // removes what the run wrote
-	run    string                      // its folder
-	noted  string                      // the debt, as it was written down
+	budget *storebudget.Budget
+	run    string // its folder
+	noted  string // the debt, as it was written down
 	own    func(kind, what string) error
 	err    io.Writer // stderr
 
@@ -126,9 +130,13 @@ func (l *Loan) note(e *Cluster, d Debt) error {
 
 // Repay removes what the run wrote, and notes that nothing is left. If it cannot, it says where the keys are.
 func (l *Loan) Repay(ctx context.Context) error {
-	if err := l.remove(ctx); err != nil {
-		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they start with %s) are still on %s; once the error is fixed, remove them with\n   %s cleanup%s\n",
-			l.access.Prefix, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
+	if err := l.remove(storebudget.With(ctx, l.budget)); err != nil {
+		state := "are still"
+		if errors.Is(err, storebudget.ErrLateWrites) {
+			state = "may reappear"
+		}
+		fmt.Fprintf(l.err, "whitewater: the benchmark's keys (they start with %s) %s on %s; once the error is fixed, remove them with\n   %s cleanup%s\n",
+			l.access.Prefix, state, strings.Join(l.access.Endpoints, ","), followup.Invocation(), followup.StoreOption(filepath.Dir(filepath.Dir(l.run))))
 		return fmt.Errorf("remove the benchmark's keys: %w", err)
 	}
 	return l.own(returnedKind, l.noted)
@@ -185,6 +193,9 @@ func (e *Cluster) settle(ctx context.Context, run *store.Run, d Debt) (string, e
 	if err != nil {
 		return "", err
 	}
+	budget := storebudget.New(d.Rate)
+	defer budget.Connections.Close()
+	ctx = storebudget.With(ctx, budget)
 	if d.Target != "" {
 		return settleTargetFile(ctx, run, d, access)
 	}

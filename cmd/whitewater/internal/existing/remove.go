@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -50,15 +52,15 @@ func settleTargetFile(ctx context.Context, run *store.Run, d Debt, access etcd.A
 	if err != nil {
 		return "", err
 	}
-	removed, err := all.removeKeys(ctx, run.Path(), run.Own, d)
+	removed, err := all.removeKeys(ctx, run.Path(), run.Own, d, nil)
 	if errors.Is(err, errNoDelete) {
 		return keysStay + d.KeyPrefix, nil
 	}
 	return fmt.Sprintf("removed from %s: keys %d", strings.Join(d.Endpoints, ","), removed), err
 }
 
-// removeKeys deletes the keys in the journal of the run in dir, and returns their number.
-func (m *members) removeKeys(ctx context.Context, dir string, own func(kind, what string) error, d Debt) (int, error) {
+// removeKeys deletes the keys in the journal of the run in dir, and returns their number. Late writes may bring the doubtful ones back.
+func (m *members) removeKeys(ctx context.Context, dir string, own func(kind, what string) error, d Debt, doubtful map[string]bool) (int, error) {
 	keys, err := readJournal(dir, d.KeyPrefix)
 	if err != nil || len(keys) == 0 {
 		return 0, err
@@ -71,34 +73,49 @@ func (m *members) removeKeys(ctx context.Context, dir string, own func(kind, wha
 	pool := &clients.Pool{Program: program, Reach: m.reach, Dir: filepath.Join(dir, "cleanup"), Timeout: deleteTimeout, Own: own,
 		Now: func() time.Duration { return time.Since(began) }}
 	defer os.Remove(pool.Dir) // only if no client program has logged anything
-	var connected []cluster.Client
+	r := remover{nodes: m.nodes, program: program}
 	for _, node := range m.nodes {
 		client, err := pool.Dial(ctx, node)
 		if err != nil {
 			return 0, err
 		}
 		defer client.Close()
-		connected = append(connected, client)
+		r.members = append(r.members, client)
 	}
+	if err := r.inParallel(keys, func(part []string) error { return r.deleteKeys(ctx, part) }); err != nil {
+		return len(keys), err
+	}
+	if err := r.removeLateWrites(ctx, slices.Sorted(maps.Keys(doubtful))); err != nil {
+		return len(keys), err
+	}
+	return len(keys), confirmDeleted(ctx, r.members, keys[0], keys[len(keys)/2], keys[len(keys)-1])
+}
+
+// remover has a client of each member.
+type remover struct {
+	nodes   []history.NodeID
+	members []cluster.Client
+	program clients.Program
+}
+
+// inParallel divides keys among as many calls of do as the client allows, and returns the first error.
+func (r remover) inParallel(keys []string, do func(part []string) error) error {
 	share := len(keys)
-	if program.Concurrent {
+	if r.program.Concurrent {
 		share = (len(keys) + deleters - 1) / deleters
 	}
 	errs := make(chan error, deleters)
-	var deleting sync.WaitGroup
+	var working sync.WaitGroup
 	for part := range slices.Chunk(keys, share) {
-		deleting.Go(func() {
-			if err := deleteKeys(ctx, connected, part); err != nil {
+		working.Go(func() {
+			if err := do(part); err != nil {
 				errs <- err
 			}
 		})
 	}
-	deleting.Wait()
+	working.Wait()
 	close(errs)
-	if err := <-errs; err != nil {
-		return len(keys), err
-	}
-	return len(keys), confirmDeleted(ctx, connected, keys[0], keys[len(keys)/2], keys[len(keys)-1])
+	return <-errs
 }
 
 // confirmDeleted reads a sample of the keys, because the response to a wrong delete request can look like success.
@@ -146,16 +163,28 @@ func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, 
 	if !slices.Contains(program.Supports, described.Delete) {
 		return program, errNoDelete
 	}
-	if program.BuiltIn != nil { // as in every run with a key prefix
-		program.BuiltIn.ShareStore()
+	if program.BuiltIn == nil {
+		return program, nil
+	}
+	program.BuiltIn.ShareStore() // as in every run with a key prefix
+	if budget := storebudget.From(ctx); budget != nil {
+		program.BuiltIn.Pool, program.BuiltIn.Budget = &budget.Connections, budget
+	}
+	if way, err := m.reach(m.nodes[0]); err == nil && file.Described.Is(described.Redis) {
+		ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+		defer cancel()
+		_, _ = program.BuiltIn.FindShards(ctx, m.nodes[0], way) // without the slots, each member is tried in turn
 	}
 	return program, nil
 }
 
 // deleteKeys deletes keys one by one. It stays with a member for as long as that one serves.
-func deleteKeys(ctx context.Context, members []cluster.Client, keys []string) error {
-	current, failures := 0, 0
+func (r remover) deleteKeys(ctx context.Context, keys []string) error {
+	members, current, failures := r.members, 0, 0
 	for len(keys) > 0 {
+		if owner := r.program.BuiltIn.Owner(keys[0]); owner != "" && failures == 0 {
+			current = slices.Index(r.nodes, owner)
+		}
 		result := send(ctx, members[current], history.Delete, keys[0])
 		allAsked := (failures+1)%len(members) == 0
 		if result.Outcome == history.OK || allAsked && isAbsent(ctx, members, keys[0]) {
@@ -188,7 +217,5 @@ func isAbsent(ctx context.Context, members []cluster.Client, key string) bool {
 }
 
 func send(ctx context.Context, member cluster.Client, kind history.Kind, key string) history.Result {
-	ctx, cancel := context.WithTimeout(ctx, deleteTimeout)
-	defer cancel()
-	return member.Do(ctx, history.Request{Kind: kind, Key: key})
+	return storebudget.From(ctx).Send(ctx, member, history.Request{Kind: kind, Key: key}, deleteTimeout)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -34,6 +35,10 @@ func WithoutLaunch(s *target.Store) {
 	maps.DeleteFunc(api.Calls, func(name string, _ *described.Call) bool {
 		return name == described.Append || name == described.ReadList || described.IsOperatorCall(name)
 	})
+	// Launched stores don't get the default, because it would add deletes to their workloads, and many that imitate Redis have no DEL.
+	if call := api.DefaultDelete(); call != nil && api.Calls[described.Delete] == nil {
+		api.Calls[described.Delete], api.AssumesDelete = call, true
+	}
 	api.Secrets = secrets.In(api.Templates()...)
 	s.Described, s.Secrets = &api, api.Secrets
 }
@@ -117,8 +122,18 @@ func (e *Cluster) borrowStore(ctx context.Context, all *members, debt Debt, spec
 	debt.KeyPrefix = keyprefix.New()
 	c.Data, c.Close = &cluster.Data{Prefix: debt.KeyPrefix, Revision: 1, Track: keys.track}, keys.file.Close
 	deletes := slices.Contains(spec.Program.Supports, described.Delete)
+	if all.store.Described.Is(described.Redis) {
+		lacksDelete, err := e.inspectRedis(ctx, all, c)
+		if err != nil {
+			return nil, errors.Join(err, c.Close())
+		}
+		if lacksDelete && debt.Client == "" {
+			deletes = false
+		}
+	}
 	if !deletes {
 		c.Data.Notes = []string{keysStay + debt.KeyPrefix}
+		fmt.Fprintf(e.Log, "whitewater: warning: %s%s; to have them removed, add a delete to the target file or the client program\n", keysStay, debt.KeyPrefix)
 	}
 	l := &Loan{access: all.access, run: spec.Dir, own: spec.Own, err: e.Log}
 	l.access.Prefix = debt.KeyPrefix
@@ -129,7 +144,7 @@ func (e *Cluster) borrowStore(ctx context.Context, all *members, debt Debt, spec
 		if !keys.sent.Load() { // the login may have failed, and more attempts could lock the account
 			return nil
 		}
-		_, err := all.removeKeys(ctx, spec.Dir, spec.Own, debt)
+		_, err := all.removeKeys(ctx, spec.Dir, spec.Own, debt, keys.doubtful)
 		if !keys.dirty.Load() { // whatever made the store reject every write, such as a wrong token, also stops the deletes
 			return nil
 		}

@@ -34,6 +34,8 @@ type Record struct {
 	Generators int `json:"generators,omitempty"`
 	// Notes say what of the command line, the environment, or the scenario's file had no effect.
 	Notes []string `json:"notes,omitempty"`
+	// Remarks say how a command of etcd's benchmark was translated. They need no action.
+	Remarks []string `json:"remarks,omitempty"`
 	// Untested says what was left out because of the store or the machine.
 	Untested []string `json:"untested,omitempty"`
 }

@@ -1,0 +1,84 @@
+package load
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
+)
+
+// storeLimit is the value of history.Meta.ClientsLimitedBy if the store has reported or enforced a limit.
+const storeLimit = "the store's connection limit"
+
+// newGovernor returns the governor of the open loops, or nil if they add clients freely. They do so under faults, where each operation
+// must show whether the store serves it, however many others are stuck.
+func (k *Workloads) newGovernor() *governor {
+	if len(k.Plan.Schedule) > 0 || k.Choices.Simulated || len(k.Plan.Loads) == 0 {
+		return nil
+	}
+	g := &governor{lanes: len(k.Plan.Loads) * len(k.targets), ceiling: func() int { return math.MaxInt32 }}
+	g.limit.Store(math.MaxInt32)
+	if !k.ConnectionPerRequest {
+		return g
+	}
+	lanesPerMember := len(k.Plan.Loads)
+	if k.Routed {
+		lanesPerMember = g.lanes
+	}
+	initial, most := 0, 0
+	for _, group := range k.groups {
+		for _, clients := range group.clientsByMember() {
+			initial = max(initial, clients)
+			most = max(most, clients, (group.load.MostClients*clients+group.load.Clients-1)/group.load.Clients)
+		}
+	}
+	g.limit.Store(int64(max(initial, connpool.DefaultLimit/lanesPerMember)))
+	g.ceiling = func() int {
+		connections := cmp.Or(k.Connections.LearnedLimit(), k.Budget.MaxConnections(), math.MaxInt32)
+		return min(most, (connections+lanesPerMember-1)/lanesPerMember)
+	}
+	return g
+}
+
+func (g *loadWorkers) clientsByMember() map[history.NodeID]int {
+	counts := map[history.NodeID]int{}
+	for _, w := range g.workers {
+		counts[w.Node]++
+	}
+	return counts
+}
+
+// active returns how many of the lane's workers aren't resting. The caller holds mu.
+func (l *lane) active() int { return l.size - len(l.resting) }
+
+// allowed returns how many of them may be. The caller holds mu.
+func (l *lane) allowed() int {
+	if l.group.governor == nil {
+		return math.MaxInt
+	}
+	return l.group.governor.clients(l.size)
+}
+
+// noteCap records why the governor has kept the lane from adding a worker. The caller holds mu.
+func (l *lane) noteCap() {
+	k := l.group
+	if !k.ConnectionPerRequest || k.governor.halved.Load() || l.place(l.active()) >= k.load.MostClients {
+		return
+	}
+	l.capped = true
+	if l.active() >= k.governor.ceiling() && (k.Connections.LearnedLimit() > 0 || k.Budget.ReportsConnections()) {
+		l.limitedBy = storeLimit
+	}
+}
+
+// observe takes an operation that has returned. The caller holds mu.
+func (l *lane) observe(t turn, op *history.Op) {
+	l.waits.add(t, op, l.group.LoadStart, l.active())
+	if g := l.group.governor; g != nil && t.waited {
+		g.add(sample{
+			due: t.due, sent: op.Call, returned: op.Return, served: op.Result.Outcome == history.OK,
+			clients: t.clients, usual: l.waits.usualLatency(), explained: !l.capped && l.waits.isCongested(),
+		})
+	}
+}
