@@ -98,3 +98,15 @@ func askConsul(t *testing.T, client *http.Client, method, url, body string) stri
 		}
 	}
 }
+
+// A Consul that refuses some of the clients that the user has asked for isn't blamed for that.
+func TestMoreClientsThanConsulAccepts(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it starts Consul")
+	s, w := shareStore(t, stockConsul, "", 1), newWorkspace(t, stockConsul.targetFile)
+	w.expect(0, "bench bench-reads --target kv.yaml -q --allow-writes --key-space-size 20 --clients 300 --conns 300 --total 10000 --timeout 1m "+
+		"--claim read.error_rate<=0% --endpoints "+s.address, "too few connections for 300 clients")
+	if w.verdict().Retries.Operations == 0 {
+		t.Error("the result shows no retries")
+	}
+}
