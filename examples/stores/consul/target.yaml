@@ -16,7 +16,6 @@ files:
     raft_snapshot_threshold = {setting.snapshot-threshold}
     raft_snapshot_interval = "1s"
     raft_trailing_logs = {setting.trailing-logs}
-    limits { http_max_conns_per_client = 10000 }
     # Otherwise, a server that is down for a while is removed, and a majority is no longer what the checks expect.
     autopilot { cleanup_dead_servers = false }
     disable_update_check = true

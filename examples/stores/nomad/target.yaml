@@ -21,7 +21,6 @@ files:
       raft_trailing_logs      = {setting.trailing-logs}
       server_join { retry_join = [{peers}], retry_interval = "1s" }
     }
-    limits { http_max_conns_per_client = 0, rpc_max_conns_per_client = 0 }
     # Otherwise, a server that is down for a while is removed, and a majority is no longer what the checks expect.
     autopilot { cleanup_dead_servers = false }
     # The members talk to nothing but each other. Nomad polls for a Consul agent in any case, so it gets a socket that doesn't exist.
