@@ -40,6 +40,9 @@ type Cluster struct {
 	// ElectionTimeout is the members' setting. Times without a leader are compared with it.
 	ElectionTimeout time.Duration
 
+	// BulkRate is how many keys per second a preload may write without making the store slower afterwards; 0 = any number.
+	BulkRate int
+
 	// Detour is what the clients' requests must pass beside the network: "the API server of Kubernetes"; "" = nothing.
 	Detour string
 	// Leaderless says that members don't tell which one leads. Faults of the leader or of a follower then need Serving, or hit any member.

@@ -66,3 +66,13 @@ func (c *capacities) fromMetrics(ctx context.Context, id history.NodeID) cluster
 	c.first.LoadOrStore(id, m.capacity)
 	return m.capacity
 }
+
+// bulkRate implements cluster.Cluster.BulkRate for a release. Before 3.6, reads copy the whole buffer for uncommitted writes, which has
+// room for 512 of them at first, and never shrinks. One burst of 10,000 keys makes the reads of 3.4 several times slower until the member
+// restarts. Members commit every 100 ms.
+func bulkRate(version string) int {
+	if strings.HasPrefix(version, "3.4.") || strings.HasPrefix(version, "3.5.") {
+		return 3000
+	}
+	return 0
+}

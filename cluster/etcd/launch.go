@@ -314,6 +314,7 @@ func (s *system) cluster() *cluster.Cluster {
 	c := &cluster.Cluster{
 		Driver:          "etcd",
 		Version:         s.version,
+		BulkRate:        bulkRate(s.version),
 		Data:            s.data,
 		Nodes:           slices.Clone(s.order),
 		Endpoints:       make(map[history.NodeID]string),

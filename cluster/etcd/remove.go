@@ -52,18 +52,19 @@ func Remove(ctx context.Context, access Access, l Leftover) (removed, others int
 		if _, _, err = c.askIdentity(asking); stale(err) { // the request had no effect; the next one logs in again
 			_, _, err = c.askIdentity(asking)
 		}
+		rate := bulkRate(dials.release(asking, addr))
 		cancel()
 		if err != nil {
 			wrong = append(wrong, unreached(addr, err), c.Close())
 			continue
 		}
-		removed, others, err = c.remove(ctx, access.Prefix, l)
+		removed, others, err = c.remove(ctx, access.Prefix, l, rate)
 		return removed, others, errors.Join(err, c.Close())
 	}
 	return 0, 0, errors.Join(wrong...)
 }
 
-func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed, others int64, err error) {
+func (c *client) remove(ctx context.Context, prefix string, l Leftover, rate int) (removed, others int64, err error) {
 	// The first page is one key with its value, which shows how many keys the later pages may have.
 	list := &pb.RangeRequest{Key: []byte(prefix), RangeEnd: []byte(history.PrefixEnd(prefix)), Limit: 1}
 	for {
@@ -74,7 +75,7 @@ func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed
 		if err := c.expect.check(headerOf(page.GetHeader())); err != nil {
 			return removed, others, err
 		}
-		n, err := c.removePage(ctx, l.Mark, page)
+		n, err := c.removePaced(ctx, l.Mark, page, rate)
 		if removed += n; err != nil {
 			return removed, others, err
 		}
@@ -93,6 +94,22 @@ func (c *client) remove(ctx context.Context, prefix string, l Leftover) (removed
 		}
 	}
 	return removed, others, nil
+}
+
+// removePaced is removePage for at most rate keys per second; 0 = all at once.
+func (c *client) removePaced(ctx context.Context, mark string, page *pb.RangeResponse, rate int) (removed int64, err error) {
+	const keysPerRequest = 100
+	if rate == 0 {
+		return c.removePage(ctx, mark, page)
+	}
+	for part := range slices.Chunk(page.Kvs, keysPerRequest) {
+		n, err := c.removePage(ctx, mark, &pb.RangeResponse{Kvs: part})
+		if removed += n; err != nil {
+			return removed, err
+		}
+		_ = sleep.For(ctx, time.Duration(n)*time.Second/time.Duration(rate)) // the next request notices if ctx has ended
+	}
+	return removed, nil
 }
 
 // removePage removes the keys of a page whose values begin with the mark: at once, or one by one if there are others among them.

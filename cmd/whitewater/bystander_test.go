@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -168,4 +169,33 @@ func (w *workspace) verdict() (v summary.Document) {
 		w.t.Fatal(err)
 	}
 	return v
+}
+
+// A burst of writes makes etcd 3.4 allocate far more memory for every later read. Neither the preload nor the cleanup may be such a burst.
+func TestBenchmarkLeavesEtcdsReadsCheap(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it starts etcd")
+	s := shareStore(t, stockEtcd, "", 1)
+	allocated := func() (total float64) {
+		metrics, err := askOnce(http.MethodGet, s.address+"/metrics", "")
+		_, number, _ := strings.Cut(metrics, "\ngo_memstats_alloc_bytes_total ")
+		if _, missing := fmt.Sscan(number, &total); missing != nil {
+			t.Fatal(err, missing)
+		}
+		return total
+	}
+	costOfReads := func() float64 {
+		before := allocated()
+		for range 200 {
+			if _, err := askOnce(http.MethodPost, s.address+"/v3/kv/range", `{"key":"AA=="}`); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return allocated() - before
+	}
+	before := costOfReads()
+	s.bench(t, "bench-reads --total 200", summary.ExitPass, nil)
+	if after := costOfReads(); after > 3*before {
+		t.Errorf("reads allocate %.1f times as much as before", after/before)
+	}
 }

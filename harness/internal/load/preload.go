@@ -67,6 +67,7 @@ func (k *Workloads) preload(ctx context.Context, load plans.Load, group *loadWor
 		add(group.workers[0].Node, group.workers[0].Client)
 	}
 	for req := range load.Workload.SetupRequests(load.Params) {
+		began := k.Rec.Now()
 		if unbundle && req.Kind == history.Txn {
 			err = preloadEach(ctx, workers, req.Then)
 		} else {
@@ -77,6 +78,9 @@ func (k *Workloads) preload(ctx context.Context, load plans.Load, group *loadWor
 		}
 		first = cmp.Or(first, workers[0].Last.Result.Header.Revision)
 		k.Rec.AwaitRoom(ctx)
+		if rate := k.Cluster.BulkRate; rate > 0 && !k.Choices.Simulated {
+			_ = k.Until(ctx, began+time.Duration(len(req.Then))*time.Second/time.Duration(rate)) // the next write notices if ctx has ended
+		}
 	}
 	return first, nil
 }
