@@ -2,11 +2,13 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // ownErrors counts the operations that failed because the run's other requests had used up a member's connections.
@@ -19,12 +21,14 @@ func (s *Summary) ownErrors() (count int64) {
 	return count
 }
 
-// connectionNotes says that a member has refused connections.
-func (s *Summary) connectionNotes() []string {
-	if s.Meta.ConnectionLimit == 0 {
-		return nil
+// connectionNotes says how a shortage of connections has affected the load.
+func (s *Summary) connectionNotes() (notes []string) {
+	if s.Meta.ClientsCapped && s.Meta.Waited > 0 {
+		notes = append(notes, fmt.Sprintf("%s of the operations waited for a free connection, which is part of their latency", claims.Thousands(s.Meta.Waited)))
 	}
-	notes := []string{fmt.Sprintf("a member refused further connections, so requests shared %d of them", s.Meta.ConnectionLimit)}
+	if s.Meta.ConnectionLimit > 0 {
+		notes = append(notes, fmt.Sprintf("a member refused a connection, so requests shared %d connections", s.Meta.ConnectionLimit))
+	}
 	if count := s.ownErrors(); count > 0 {
 		notes = append(notes, fmt.Sprintf("the connection limit caused %s of the errors, which don't count against the store", claims.Thousands(count)))
 	}
@@ -44,4 +48,12 @@ func (s *Summary) connectionWarnings() []string {
 func (s *Summary) stalledAtCap(silence time.Duration) bool {
 	const decisive = 1500 * time.Millisecond
 	return s.Meta.ClientsCapped && silence-s.Latency.Slips.Max() >= decisive
+}
+
+// brieflyCapped reports whether only a few operations waited for a connection, as after a garbage collection in the store, and no claim
+// depends on them. That needs no action.
+func (s *Summary) brieflyCapped() bool {
+	const fewShare = .05
+	few := float64(s.Meta.Waited) < fewShare*s.Latency.Offered*s.Latency.Span(latency.All).Seconds()
+	return s.Meta.ClientsCapped && few && !s.fellBehind() && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited })
 }

@@ -21,7 +21,7 @@ func (s *Summary) Limited() string {
 	if len(s.Storm) > 0 { // no number of clients would be enough for that
 		phase = latency.Quiet
 	}
-	if why := s.fewClients(); why != "" && s.Latency.Delayed(latency.All, phase) {
+	if why := s.fewClients(); why != "" && s.Latency.Delayed(latency.All, phase) && !s.brieflyCapped() {
 		return why
 	}
 	return ""
@@ -63,6 +63,9 @@ func (s *Summary) fewClients() string {
 	remedy := "lower the --rate or the --timeout"
 	if flag := s.moreClients(); flag != "" {
 		remedy = "allow more with " + flag
+		if m.ClientsCapped {
+			remedy += ", if the store has that many connections to spare"
+		}
 	} else if m.ClientsLimitedBy != "" {
 		remedy = fmt.Sprintf("raise %s, which left no room for more clients", m.ClientsLimitedBy)
 	} else if m.SerialClient {

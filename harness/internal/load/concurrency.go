@@ -34,6 +34,9 @@ func (k *Workloads) newGovernor() *governor {
 		}
 	}
 	g.limit.Store(int64(max(initial, connpool.DefaultLimit/lanesPerMember)))
+	if k.Budget != nil && !k.Budget.ReportsConnections() { // finding its limit would lock out its other clients
+		most = min(most, int(g.limit.Load()))
+	}
 	g.ceiling = func() int {
 		connections := cmp.Or(k.Connections.LearnedLimit(), k.Budget.MaxConnections(), math.MaxInt32)
 		return min(most, (connections+lanesPerMember-1)/lanesPerMember)
@@ -63,7 +66,7 @@ func (l *lane) allowed() int {
 // noteCap records why the governor has kept the lane from adding a worker. The caller holds mu.
 func (l *lane) noteCap() {
 	k := l.group
-	if !k.ConnectionPerRequest || k.governor.halved.Load() || l.place(l.active()) >= k.load.MostClients {
+	if !k.ConnectionPerRequest || k.governor.is(halved) || l.place(l.active()) >= k.load.MostClients {
 		return
 	}
 	l.capped = true
@@ -75,10 +78,13 @@ func (l *lane) noteCap() {
 // observe takes an operation that has returned. The caller holds mu.
 func (l *lane) observe(t turn, op *history.Op) {
 	l.waits.add(t, op, l.group.LoadStart, l.active())
+	if !t.early && !t.waited && l.active()-l.free <= earlyOperations && op.Result.Outcome == history.OK {
+		l.waits.addUnqueued(op.Return - op.Call)
+	}
 	if g := l.group.governor; g != nil && t.waited {
 		g.add(sample{
 			due: t.due, sent: op.Call, returned: op.Return, served: op.Result.Outcome == history.OK,
-			clients: t.clients, usual: l.waits.usualLatency(), explained: !l.capped && l.waits.isCongested(),
+			clients: t.clients, usual: l.waits.usual, explained: !l.capped && l.waits.isCongested(false),
 		})
 	}
 }

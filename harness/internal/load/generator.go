@@ -60,7 +60,7 @@ type task struct {
 	Warmup, Duration, Timeout time.Duration
 	Seed                      uint64
 	View                      view.View
-	Limited                   bool // the generator has an budget
+	Limited                   bool // the generator has a budget
 	Failover                  bool
 }
 

@@ -21,6 +21,7 @@ import (
 type queueingStore struct {
 	admission, latency time.Duration
 	cold               time.Duration // is added to the latency during the first second
+	slowdown           time.Duration // is added to it after five seconds
 	stall              time.Duration // begins after five seconds
 
 	began  time.Time
@@ -40,6 +41,9 @@ func (s *queueingStore) Do(context.Context, history.Request) history.Result {
 	if now < time.Second {
 		wait += s.cold
 	}
+	if now >= 5*time.Second {
+		wait += s.slowdown
+	}
 	<-time.After(wait)
 	return history.Result{Outcome: history.OK}
 }
@@ -56,8 +60,9 @@ func TestConnectionsFollowTheNeed(t *testing.T) {
 		blamed                 string
 	}{
 		"it stalls":                  {&queueingStore{admission: ms / 10, latency: ms, stall: 2 * time.Second}, 0, 80, 80, "store"},
-		"it is saturated":            {&queueingStore{admission: 2 * ms, latency: ms}, 0, 80, 80, "store"},
+		"it is saturated":            {&queueingStore{admission: 2 * ms, latency: ms}, 0, 80, 160, "store"},
 		"it is saturated, and cold":  {&queueingStore{admission: 2 * ms, latency: ms, cold: 400 * ms}, 0, 80, 320, "store"},
+		"it becomes slower":          {&queueingStore{latency: ms, slowdown: 120 * ms}, 0, 120, 320, "Whitewater"},
 		"it is far away":             {&queueingStore{latency: 200 * ms}, 0, 200, 640, "nobody"},
 		"it is far away, and shared": {&queueingStore{latency: 200 * ms}, 80, 80, 80, "Whitewater"},
 	} {

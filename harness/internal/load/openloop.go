@@ -181,7 +181,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 		l.leave(t)
 		return true
 	}
-	if !run.Limiter.Allow() {
+	if !l.group.keepsSchedule && !run.Limiter.Allow() {
 		l.skip(t.due >= run.LoadStart)
 		return true
 	}

@@ -30,6 +30,7 @@ type waitTally struct {
 	lastReturn  time.Duration
 
 	early               []time.Duration // latencies, in ascending order
+	usual               time.Duration   // the latency without queues; 0 = not known
 	waited, overdue     int64           // see turn
 	crowded, slow       int64           // operations that were sent at the limit of clients, and those of them that were slow
 	backlogged, stalled time.Duration   // for how long operations waited, and for how much of that the member was silent
@@ -58,6 +59,7 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients
 	if t.early && answered {
 		w.early = append(w.early, took)
 		slices.Sort(w.early)
+		w.usual = w.early[len(w.early)*2/3]
 	}
 	servedAtFirst := len(w.early) > earlyOperations/2 // otherwise, it isn't the load that keeps the store from answering
 	if w.exhausted {
@@ -65,7 +67,7 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients
 		gap := max(0, op.Return-max(w.lastReturn, w.exhaustedAt))
 		silent := clients >= stalledClients && op.Return-w.lastReturn >= took/2
 		w.backlogged += gap
-		if silent && servedAtFirst && took >= 2*w.usualLatency() {
+		if silent && servedAtFirst && took >= 2*w.usual {
 			w.stalled += gap
 		}
 	}
@@ -80,21 +82,25 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients
 	}
 }
 
-// isCongested reports whether the member was mostly silent or slow while operations waited.
-func (w *waitTally) isCongested() bool {
+// addUnqueued takes the latency of an operation that had hardly any others beside it. The early ones may have met a cold store, so this
+// moves the estimate in small steps, until two thirds of such latencies are below it.
+func (w *waitTally) addUnqueued(took time.Duration) {
+	if took > w.usual {
+		w.usual += w.usual / 32
+	} else {
+		w.usual -= w.usual / 64
+	}
+}
+
+// isCongested reports whether the member was mostly silent or slow while operations waited. If the lane was capped far below the clients
+// that the user allows, slow responses only count after stalls: a member that has merely become slower might have served more clients.
+func (w *waitTally) isCongested(capped bool) bool {
+	const minStalled = 1.0 / 3
 	stalled, slow := float64(w.stalled)/float64(max(1, w.backlogged)), 0.0
-	if w.crowded >= earlyOperations {
+	if w.crowded >= earlyOperations && (!capped || stalled >= minStalled) {
 		slow = float64(w.slow) / float64(w.crowded)
 	}
 	return stalled+(1-stalled)*slow >= congestedShare
-}
-
-// usualLatency returns the latency of the member without queues, or 0 if that isn't known.
-func (w *waitTally) usualLatency() time.Duration {
-	if len(w.early) == 0 {
-		return 0
-	}
-	return w.early[len(w.early)*2/3]
 }
 
 // congestedLatency returns from which latency on a request has mostly waited in the store. A load that needs many clients begins
@@ -103,7 +109,7 @@ func (w *waitTally) congestedLatency(clients int) time.Duration {
 	if clients >= manyClients {
 		return 2 * w.early[0]
 	}
-	return congestedFactor * w.usualLatency()
+	return congestedFactor * w.usual
 }
 
 // clientUse is how the loads of a process have used their clients; see history.Meta.
@@ -126,7 +132,7 @@ func clientUseOf(groups []*loadWorkers) (use clientUse) {
 			use.Unsent = addUp(use.Unsent, l.unsent)
 			use.Capped = use.Capped || l.capped
 			saturated, known := group.governor.isSaturated()
-			if saturated || !known && w.isCongested() {
+			if saturated || !known && w.isCongested(l.capped) {
 				use.Congested += w.waited - w.overdue
 			}
 		}

@@ -27,6 +27,8 @@ type Workloads struct {
 	governor    *governor     // nil = open loops add clients up to their limits
 	alarm       *alarm.Clock  // wakes the workers of open loops on time; nil = plain timers do
 	lead        time.Duration // see wakeupLead
+	// keepsSchedule says that the rate limit is meant for the other phases, so it mustn't drop the operations that a stall has delayed.
+	keepsSchedule bool
 
 	mu     sync.Mutex
 	opened []cluster.Client
@@ -73,6 +75,7 @@ func (k *Workloads) Send(ctx context.Context) {
 		defer k.alarm.Close()
 	}
 	k.governor = k.newGovernor()
+	k.keepsSchedule = k.Budget != nil && k.Choices.MaxRate > plans.PeakRate(k.Plan.Loads)
 	var working sync.WaitGroup
 	for _, group := range k.groups {
 		k.startWorkers(ctx, &working, group)
