@@ -73,6 +73,10 @@ func carryOut(ctx, ending context.Context, run *live.Run) (err error) {
 	prepared := run.Waits.For("the workload's setup")
 	err = kind.Prepare(ctx, ending)
 	prepared()
+	if err != nil && ctx.Err() != nil { // whoever has stopped the run says why
+		run.Rec.UpdateMeta(func(m *history.Meta) { m.Interrupted = true })
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
@@ -103,7 +102,7 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	}
 	finishGuard := sync.OnceValue(guard.Watch(context.WithoutCancel(ctx)))
 	defer finishGuard()
-	cfg.announcePace(run)
+	cfg.announcePace(run, guard.Keys())
 	run.Plan.Dial = c.DialProxy // what else is sent shows the members themselves
 	if programs != nil {
 		if err := useClientProgram(loading, run, programs, cfg.waiting); err != nil {
@@ -152,14 +151,12 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	return errors.Join(outOfSpace, err, noticed, survey.WriteValues(run))
 }
 
-// announcePace says so if the budget's pace makes a preloaded benchmark take much longer than its load.
-func (cfg Config) announcePace(run *live.Run) {
+// announcePace says so if the budget's pace makes a benchmark take much longer than its load.
+func (cfg Config) announcePace(run *live.Run, keys float64) {
 	const noticeable = 30 // seconds
-	keys, rate := plans.KeySpace(run.Plan.Loads), run.Budget.Rate()
-	preloads := slices.ContainsFunc(run.Plan.Loads, func(l Load) bool { return l.Workload.Setup != nil })
-	if preloads && run.Budget.LimitsSpace() && rate > 0 && float64(keys)/rate > noticeable {
-		cfg.waiting(fmt.Sprintf("each pass over the %d keys takes %.0f s at %.0f/s; to save time, raise --max-rate or lower --key-space-size",
-			keys, float64(keys)/rate, rate))
+	if rate := run.Budget.Rate(); rate > 0 && keys/rate > noticeable {
+		cfg.waiting(fmt.Sprintf("at %.0f/s, each pass over the keys, such as the final reads, takes %.0f s; "+
+			"to save time, raise --max-rate or lower --key-space-size", rate, keys/rate))
 	}
 }
 

@@ -181,7 +181,7 @@ type Meta struct {
 	AddedClients int `json:"added_clients,omitempty"`
 	// ClientsLimitedBy is the limit that allowed fewer clients than the scenario did, such as "ulimit -n"; "" = none.
 	ClientsLimitedBy string `json:"clients_limited_by,omitempty"`
-	// ConnectionLimit is to how many connections the run limited itself after a member had refused one; 0 = none was refused.
+	// ConnectionLimit is the limit that the run adopted after a member had refused a connection; 0 = none was refused.
 	ConnectionLimit int `json:"connection_limit,omitempty"`
 	// ClientsCapped says that the load stopped adding clients below MostClients, because each of them needs a connection.
 	ClientsCapped bool `json:"clients_capped,omitempty"`

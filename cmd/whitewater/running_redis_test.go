@@ -46,6 +46,22 @@ func TestRunningRedisLimits(t *testing.T) {
 	}
 }
 
+// A primary's replication backlog grows with every write, even if its data doesn't.
+func TestRunningRedisWithAReplica(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it starts Redis")
+	c := stockRedis.start(t, 2, ", --maxmemory, 16mb, --repl-backlog-size, 16mb")
+	primary := c.Endpoints["n1"]
+	askRedis(t, c.Endpoints["n2"], "REPLICAOF "+strings.Replace(primary, ":", " ", 1))
+	eventually(t, func() error {
+		if info := askRedis(t, primary, "INFO replication"); !strings.Contains(info, "repl_backlog_active:1") {
+			return errors.New(info)
+		}
+		return nil
+	})
+	newWorkspace(t, stockRedis.targetFile).expect(5, redisBench+primary+" --key-space-size 10", "the load wasn't started")
+}
+
 func TestRunningRedisWithoutInfoOrDel(t *testing.T) {
 	t.Parallel()
 	tier.Slow(t, "it starts Redis")

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"errors"
 	"io"
 	"maps"
 	"net/http"
@@ -197,6 +198,27 @@ func TestRunningStoreAfterSignal(t *testing.T) {
 		w.expect(0, "cleanup", cleanupSays)
 		s.expectUnchanged(t)
 	}
+}
+
+func TestRunningStoreInterruptedInThePreload(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it waits for a paced preload")
+	s, w := startRunningStore(t), newWorkspace(t, runningFile+runningDelete)
+	cmd := w.command("bench bench-reads --target kv.yaml -q --rate 100/s --allow-writes --endpoints " + s.url)
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, func() error {
+		if _, writes := s.contents(); writes < 50 {
+			return errors.New("the preload hasn't begun")
+		}
+		return nil
+	})
+	cmd.Process.Signal(os.Interrupt)
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 130 {
+		t.Errorf("got %v, want exit code 130", err)
+	}
+	s.expectUnchanged(t)
 }
 
 // A benchmark that wasn't let in leaves nothing for the cleanup, which wouldn't be let in either.

@@ -57,7 +57,7 @@ type Run struct {
 	Polls     Polls
 	// Acknowledged counts the puts that have succeeded at face value, in a run with a storm.
 	Acknowledged atomic.Int64
-	// UnmeasuredRetries is that of history.Meta.
+	// UnmeasuredRetries counts the requests of the preload and of the final reads that were sent again.
 	UnmeasuredRetries atomic.Int64
 	// Interrupted says that the user waits for the run to end, so it isn't extended for more evidence.
 	Interrupted atomic.Bool

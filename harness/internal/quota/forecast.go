@@ -119,3 +119,11 @@ func (f forecast) fittingValueBytes(room int64) int64 {
 	}
 	return 0
 }
+
+// Keys returns how many keys the plan is expected to write. g may be nil.
+func (g *Guard) Keys() float64 {
+	if g == nil {
+		return 0
+	}
+	return g.writes.keys
+}

@@ -46,14 +46,15 @@ type Pool struct {
 
 // member has the connections to one member. The pool's mutex guards it.
 type member struct {
-	node      history.NodeID
-	limit     int // 0 = none
-	open      int // slots in any state
-	idle      []*Slot
-	abandoned []*Slot
-	waiters   []*waiter
-	expiry    *time.Timer // closes idle connections; nil = it isn't running
-	responses uint64
+	node       history.NodeID
+	limit      int // 0 = none
+	givenLimit int // before any refusal
+	open       int // slots in any state
+	idle       []*Slot
+	abandoned  []*Slot
+	waiters    []*waiter
+	expiry     *time.Timer // closes idle connections; nil = it isn't running
+	responses  uint64
 	refusals
 }
 
@@ -77,14 +78,21 @@ func (p *Pool) tick() uint64 {
 func (p *Pool) SetLimit(node history.NodeID, connections int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.member(node).limit = connections
+	m := p.member(node)
+	m.limit, m.givenLimit = connections, connections
 }
 
 // LearnedLimit returns the lowest limit that followed from a refused connection, or 0 if none was refused.
 func (p *Pool) LearnedLimit() int { return int(p.learned.Load()) }
 
-func (p *Pool) learn(limit int) {
-	p.learned.Store(int64(min(limit, cmp.Or(p.LearnedLimit(), limit))))
+func (p *Pool) publishLearned() {
+	lowest := 0
+	for _, m := range p.members {
+		if m.lowered > 0 && m.limit > 0 {
+			lowest = min(m.limit, cmp.Or(lowest, m.limit))
+		}
+	}
+	p.learned.Store(int64(lowest))
 }
 
 // CloseIdle closes all connections that have no request.

@@ -149,3 +149,18 @@ func TestAbandonedConnectionsCountUntilTheyAreOvertaken(t *testing.T) {
 		}
 	})
 }
+
+func TestAMemberThatDropsConnectionsHasNoLimit(t *testing.T) {
+	var s server
+	var pool connpool.Pool
+	client := pool.Client("n1", "a", true)
+	first := s.take(t, client, 20)
+	first[0].Refused(t.Context(), false) // this looks like a limit
+	keep(first[1:])
+	pool.CloseIdle()
+	for range 30 {
+		if ours := s.take(t, client, 3)[0].Refused(t.Context(), false); ours || pool.LearnedLimit() > 0 {
+			t.Fatalf("dropping every third connection was taken for a limit of %d", pool.LearnedLimit())
+		}
+	}
+}

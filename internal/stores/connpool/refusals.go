@@ -11,7 +11,7 @@ const (
 	// confirmationWait is long enough for the other connections to break, too, if their member has crashed.
 	confirmationWait = 20 * time.Millisecond
 	// minCrowd is how many connections must survive for a silent close to count as a refusal.
-	minCrowd = 8
+	minCrowd = 16
 	// recent is how long a broken connection or a refusal matters.
 	recent = time.Second
 )
@@ -22,6 +22,8 @@ type refusals struct {
 	lowered           uint64 // when the limit was last lowered, on the pool's clock
 	refusedAt         time.Time
 	brokeAt           time.Time // when it last closed an established connection in the middle of a request
+	namesLimit        bool      // it has said that it has too many connections
+	dropsConnections  bool      // it has closed a new connection while it had hardly any, like a load balancer with a dead backend
 	closesConnections bool      // its last response has closed the connection
 }
 
@@ -43,6 +45,11 @@ func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
 	defer p.mu.Unlock()
 	defer m.serveOldest()
 	s.close()
+	m.namesLimit = m.namesLimit || explicit
+	if !p.UnderFaults && m.open < minCrowd && !m.namesLimit && s.changed > m.lowered { // then earlier closes showed no limit either
+		m.dropsConnections, m.limit, m.lowered = true, m.givenLimit, 0
+		p.publishLearned()
+	}
 	if !m.isCrowded(explicit) {
 		return false
 	}
@@ -62,7 +69,7 @@ func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
 		m.limit = limit
 	}
 	m.lowered, m.refusedAt = p.tick(), time.Now()
-	p.learn(m.limit)
+	p.publishLearned()
 	m.closeIdle(func(*Slot) bool { return m.open > m.limit })
 	return true
 }
@@ -71,7 +78,7 @@ func (m *member) isCrowded(explicit bool) bool {
 	if explicit {
 		return m.open > 0
 	}
-	return m.open >= minCrowd && !m.closesConnections && time.Since(m.brokeAt) > recent
+	return m.open >= minCrowd && !m.closesConnections && !m.dropsConnections && time.Since(m.brokeAt) > recent
 }
 
 // forgetUnneededLimit lifts a learned limit once requests no longer wait for it.

@@ -50,7 +50,7 @@ func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error)
 
 func (all *connections) attempt(ctx context.Context, r Request) (Answer, error) {
 	slot, err := all.pooled.Take(ctx)
-	if err != nil {
+	if err != nil { // it counts as unanswered, because the latencies leave out rejected requests
 		return Answer{}, err
 	}
 	c, err := all.connect(ctx, slot)

@@ -55,8 +55,12 @@ func (c RedisConsole) Capacity(ctx context.Context) (cluster.Capacity, error) {
 	if fields["used_memory"] == 0 {
 		return cluster.Capacity{}, ErrNoInfo
 	}
+	used := fields["used_memory"] - fields["mem_not_counted_for_evict"]
+	if fields["repl_backlog_active"] == 1 { // even overwrites fill it, and it counts toward maxmemory
+		used += max(0, fields["repl_backlog_size"]-fields["mem_replication_backlog"])
+	}
 	return cluster.Capacity{
-		InMemory: true, DBBytes: max(1, fields["used_memory"]-fields["mem_not_counted_for_evict"]),
+		InMemory: true, DBBytes: max(1, used),
 		QuotaBytes: fields["maxmemory"], MachineBytes: fields["total_system_memory"], Evictions: fields["evicted_keys"],
 		Connections: fields["connected_clients"] + fields["connected_slaves"] + fields["cluster_connections"], MaxConnections: fields["maxclients"],
 	}, nil

@@ -85,7 +85,7 @@ func TestAwaitLateWrites(t *testing.T) {
 		"timed out":           {response: history.DeadlineExceeded, sweeps: 1},
 		"keys keep appearing": {response: history.DeadlineExceeded, finds: 3, sweeps: 4},
 		"a long stall":        {response: history.Cancelled, stall: 15 * time.Second, sweeps: 1},
-		"an endless stall":    {response: history.DeadlineExceeded, stall: time.Hour, want: storebudget.ErrLateWrites},
+		"an endless stall":    {response: history.DeadlineExceeded, stall: time.Hour, sweeps: 1, want: storebudget.ErrLateWrites},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			budget, began, sweeps := storebudget.New(0), time.Now(), 0

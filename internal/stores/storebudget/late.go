@@ -1,6 +1,7 @@
 package storebudget
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -73,5 +74,6 @@ func (b *Budget) AwaitLateWrites(ctx context.Context, stalled func() bool, sweep
 			return err
 		}
 	}
-	return ErrLateWrites
+	_, err := sweep() // one stuck write mustn't keep the others in the store
+	return cmp.Or(err, ErrLateWrites)
 }
