@@ -1,20 +1,23 @@
 package connpool
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Abandon ends a slot whose request was sent, and was then canceled or timed out. awaitResponse must return when the response arrives, or
 // when the connection is closed.
 //
 // A stalled server doesn't notice that a connection was closed, so it still counts it, and still executes its request. If the pool keeps
-// abandoned connections, they count here, too. A few are always replaced, in case the old ones lead nowhere.
+// abandoned connections, they count here, too.
 func (s *Slot) Abandon(writes bool, awaitResponse func()) {
-	const replacedPart = 16
 	p, m := s.client.pool, s.client.member
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.KeepsAbandoned || len(m.abandoned) >= m.limit-max(1, m.limit/replacedPart) {
+	defer m.serveNewest()
+	m.abandonedAmong = max(m.abandonedAmong, m.open)
+	if !p.KeepsAbandoned || m.limit == 0 {
 		s.close()
-		m.serveNewest()
 		return
 	}
 	s.writes, s.changed = writes, p.tick()
@@ -28,6 +31,17 @@ func (s *Slot) Abandon(writes bool, awaitResponse func()) {
 			m.serveOldest()
 		}
 	})
+}
+
+// replaceAbandoned frees a slot now and then if all of them are abandoned, in case their connections lead nowhere.
+func (m *member) replaceAbandoned() {
+	const every = 3 * time.Second
+	if m.limit > 0 && len(m.abandoned) >= m.limit && time.Since(m.replacedAt) >= every {
+		m.replacedAt = time.Now()
+		for len(m.abandoned) >= m.limit {
+			m.closeAbandoned(0)
+		}
+	}
 }
 
 // dropOvertaken frees an abandoned slot for a waiting request, if the member has responded to a request that was sent after the timeout.

@@ -83,6 +83,7 @@ func (c *Client) tryTake() *Slot {
 			}
 		}
 	}
+	m.replaceAbandoned()
 	hasRoom := m.suspects == 0 && (m.limit == 0 || m.open < m.limit)
 	switch {
 	case !hasRoom && len(m.idle) > 0:

@@ -54,6 +54,7 @@ type member struct {
 	abandoned  []*Slot
 	waiters    []*waiter
 	expiry     *time.Timer // closes idle connections; nil = it isn't running
+	replacedAt time.Time   // see replaceAbandoned
 	responses  uint64
 	refusals
 }

@@ -164,3 +164,28 @@ func TestAMemberThatDropsConnectionsHasNoLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestLateRefusalsOfABurstLowerTheLimitFurther(t *testing.T) {
+	var s server
+	var pool connpool.Pool
+	for _, slot := range s.take(t, pool.Client("n1", "a", true), 300)[200:] {
+		slot.Refused(t.Context(), false)
+	}
+	if got := pool.LearnedLimit(); got != 150 {
+		t.Errorf("the member has accepted 200 connections, and the limit is %d", got)
+	}
+}
+
+func TestARefusalAfterTimeoutsDoesNotCollapseTheLimit(t *testing.T) {
+	var s server
+	pool := connpool.Pool{KeepsAbandoned: true}
+	pool.SetLimit("n1", 80)
+	slots := s.take(t, pool.Client("n1", "a", true), 80)
+	for _, slot := range slots[4:] {
+		slot.Abandon(false, func() { <-slot.Conn.(*conn).closed })
+	}
+	pool.Close()
+	if slots[0].Refused(t.Context(), true); pool.LearnedLimit() != 40 {
+		t.Errorf("the limit is %d", pool.LearnedLimit())
+	}
+}

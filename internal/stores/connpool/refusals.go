@@ -1,6 +1,7 @@
 package connpool
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -11,7 +12,7 @@ const (
 	// confirmationWait is long enough for the other connections to break, too, if their member has crashed.
 	confirmationWait = 20 * time.Millisecond
 	// minCrowd is how many connections must survive for a silent close to count as a refusal.
-	minCrowd = 16
+	minCrowd = 8
 	// recent is how long a broken connection or a refusal matters.
 	recent = time.Second
 )
@@ -20,6 +21,8 @@ const (
 type refusals struct {
 	suspects          int    // possible refusals that aren't confirmed yet; no connection is added in the meantime
 	lowered           uint64 // when the limit was last lowered, on the pool's clock
+	accepted          int    // how many connections it had then
+	abandonedAmong    int    // the most that it has had when a request was abandoned
 	refusedAt         time.Time
 	brokeAt           time.Time // when it last closed an established connection in the middle of a request
 	namesLimit        bool      // it has said that it has too many connections
@@ -46,7 +49,11 @@ func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
 	defer m.serveOldest()
 	s.close()
 	m.namesLimit = m.namesLimit || explicit
-	if !p.UnderFaults && m.open < minCrowd && !m.namesLimit && s.changed > m.lowered { // then earlier closes showed no limit either
+	if s.changed < m.lowered && m.limit > 0 { // it was counted as accepted when the limit was lowered
+		p.lower(m, m.accepted-1)
+		return true
+	}
+	if !p.UnderFaults && m.open < minCrowd && !m.namesLimit && m.abandonedAmong == 0 { // then earlier closes showed no limit either
 		m.dropsConnections, m.limit, m.lowered = true, m.givenLimit, 0
 		p.publishLearned()
 	}
@@ -59,19 +66,25 @@ func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
 	p.mu.Lock()
 	m.suspects--
 	m.closeIdle(func(idle *Slot) bool { return !idle.Conn.Reusable() })
-	if s.changed < m.lowered { // the limit already allows for this burst of connections
+	if s.changed < m.lowered { // another refusal has lowered the limit in the meantime
 		return true
 	}
 	if !m.isCrowded(explicit) {
 		return false
 	}
-	if limit := max(1, m.open*3/4); m.limit == 0 || limit < m.limit {
-		m.limit = limit
-	}
 	m.lowered, m.refusedAt = p.tick(), time.Now()
+	p.lower(m, m.open)
+	return true
+}
+
+// lower sets a member's limit by the number of connections that it has accepted. After timeouts, the member also counts connections that
+// we have closed, so it would soon accept more.
+func (p *Pool) lower(m *member, accepted int) {
+	m.accepted = accepted
+	limit := max(1, accepted*3/4, min(m.abandonedAmong, DefaultLimit)/2)
+	m.limit = min(limit, cmp.Or(m.limit, limit))
 	p.publishLearned()
 	m.closeIdle(func(*Slot) bool { return m.open > m.limit })
-	return true
 }
 
 func (m *member) isCrowded(explicit bool) bool {
