@@ -54,6 +54,7 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 		programs.Warn(warning)
 	}
 	run.PresentKey, run.Routed = tried.PresentKey, tried.Route.Reads || tried.Route.Writes
+	run.Sharded = tried.Route.Owner != nil
 	run.Rec.UpdateMeta(func(m *history.Meta) { m.Notes = tried.Notes })
 	finder := leaders.NewFinder(tried.Route)
 	if c.Leaderless && tried.Route.OneWriter {

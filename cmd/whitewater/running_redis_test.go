@@ -4,6 +4,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -111,8 +112,15 @@ func TestRunningRedisCluster(t *testing.T) {
 	if retries := w.verdict().Retries; retries.Operations > 0 {
 		t.Errorf("requests were redirected: %+v", retries)
 	}
+
+	source, importer := askRedis(t, addresses[0], "CLUSTER MYID"), askRedis(t, addresses[1], "CLUSTER MYID")
+	for slot := range 100 { // the first member has the lowest slots
+		askRedis(t, addresses[1], fmt.Sprint("CLUSTER SETSLOT ", slot, " IMPORTING ", source))
+		askRedis(t, addresses[0], fmt.Sprint("CLUSTER SETSLOT ", slot, " MIGRATING ", importer))
+	}
+	w.expect(0, redisBench+strings.Join(addresses, ",")+" --total 4000 --claim write.error_rate<=0%", "mostly after: ASK")
 	for _, address := range addresses {
-		manyRedirects := regexp.MustCompile(`MOVED:count=\d{3}`).FindString(askRedis(t, address, "INFO errorstats"))
+		manyRedirects := regexp.MustCompile(`MOVED:count=([3-9]\d\d|\d{4})`).FindString(askRedis(t, address, "INFO errorstats"))
 		if keys := askRedis(t, address, "DBSIZE"); keys != "0" || manyRedirects != "" {
 			t.Errorf("%s has %s keys; %s", address, keys, manyRedirects)
 		}

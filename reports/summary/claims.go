@@ -58,7 +58,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	}
 	for _, c := range t.claims {
 		facts := facts
-		if c.Metric.Name == "sustained" && s.stalledAtCap(t.silences.in(c.Phase)) {
+		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase)) {
 			facts.FewClients = ""
 		}
 		judged := claims.Judge(c, facts, nil)

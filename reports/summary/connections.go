@@ -23,7 +23,7 @@ func (s *Summary) ownErrors() (count int64) {
 
 // connectionNotes says how a shortage of connections has affected the load.
 func (s *Summary) connectionNotes() (notes []string) {
-	if s.Meta.ClientsCapped && s.Meta.Waited > 0 {
+	if s.Meta.Waited > 0 && s.brieflyCapped() {
 		notes = append(notes, fmt.Sprintf("%s of the operations waited for a free connection, which is part of their latency", claims.Thousands(s.Meta.Waited)))
 	}
 	if s.Meta.ConnectionLimit > 0 {
@@ -37,17 +37,21 @@ func (s *Summary) connectionNotes() (notes []string) {
 
 // connectionWarnings says so if the user has asked for more clients than a member accepts.
 func (s *Summary) connectionWarnings() []string {
-	if m := &s.Meta; m.ConnectionLimit == 0 || m.Clients <= m.ConnectionLimit || len(s.Faults) > 0 {
+	if m := &s.Meta; m.ConnectionLimit == 0 || m.Clients <= m.ConnectionLimit || m.MostClients > m.Clients || len(s.Faults) > 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("the store has too few connections for %d clients; use --clients %d, or raise its limit", s.Meta.Clients, s.Meta.ConnectionLimit)}
+	return []string{fmt.Sprintf("the store has too few connections for %d clients; use fewer --clients, or raise its limit", s.Meta.Clients)}
 }
 
 // stalledAtCap reports whether the store left all of the load's connections without a response for so long that it misses any sustained
 // rate, however many more connections the load might have opened.
-func (s *Summary) stalledAtCap(silence time.Duration) bool {
+func (s *Summary) stalledAtCap(op string, silence time.Duration) bool {
 	const decisive = 1500 * time.Millisecond
-	return s.Meta.ClientsCapped && silence-s.Latency.Slips.Max() >= decisive
+	if !s.Meta.ClientsCapped {
+		return false
+	}
+	unanswered := min(silence, s.Latency.Latency(op, latency.All, latency.Send).Max())
+	return unanswered-s.Latency.Slips.Max() >= decisive
 }
 
 // brieflyCapped reports whether only a few operations waited for a connection, as after a garbage collection in the store, and no claim

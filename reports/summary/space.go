@@ -17,7 +17,7 @@ type Space struct {
 	QuotaAssumed bool  `json:"quota_assumed,omitempty"` // the member reports no quota, so etcd's default or its machine's memory was used
 	Revision     int64 `json:"revision"`                // of the store, after the clean-up
 	Stopped      bool  `json:"stopped,omitempty"`       // the load was ended, or not started, for lack of space
-	Alarm        bool  `json:"alarm,omitempty"`         // the cluster refuses writes, or evicts keys
+	Alarm        bool  `json:"alarm,omitempty"`         // the cluster refuses writes, evicts keys, or is about to
 	InMemory     bool  `json:"in_memory,omitempty"`     // the sizes are those of the member's memory
 	// FittingValueBytes is a size of values with which a load that wasn't started would fit; 0 = there is none.
 	FittingValueBytes int64 `json:"fitting_value_bytes,omitempty"`

@@ -83,6 +83,7 @@ type Access struct {
 	Connections *connpool.Pool // of the built-in clients
 	// ConnectionPerRequest says that each open request may need its own connection, and Routed that all of them may go to one member.
 	ConnectionPerRequest, Routed bool
+	Sharded                      bool // each member only serves some keys
 }
 
 // New returns a run whose load hasn't begun.

@@ -9,7 +9,7 @@ import (
 )
 
 // storeLimit is the value of history.Meta.ClientsLimitedBy if the store has reported or enforced a limit.
-const storeLimit = "the store's connection limit"
+const storeLimit = "the store's connection or memory limit"
 
 // newGovernor returns the governor of the open loops, or nil if they add clients freely. They do so under faults, where each operation
 // must show whether the store serves it, however many others are stuck.
@@ -19,7 +19,7 @@ func (k *Workloads) newGovernor() *governor {
 	}
 	g := &governor{lanes: len(k.Plan.Loads) * len(k.targets), ceiling: func() int { return math.MaxInt32 }}
 	g.limit.Store(math.MaxInt32)
-	if !k.ConnectionPerRequest {
+	if !k.ConnectionPerRequest || k.Sharded { // a stalled shard mustn't hold up the others, so only the pool limits each one
 		return g
 	}
 	lanesPerMember := len(k.Plan.Loads)
@@ -77,7 +77,7 @@ func (l *lane) noteCap() {
 
 // observe takes an operation that has returned. The caller holds mu.
 func (l *lane) observe(t turn, op *history.Op) {
-	l.waits.add(t, op, l.group.LoadStart, l.active())
+	l.waits.add(t, op, l.group.LoadStart, l.active(), l.capped)
 	if !t.early && !t.waited && l.active()-l.free <= earlyOperations && op.Result.Outcome == history.OK {
 		l.waits.addUnqueued(op.Return - op.Call)
 	}

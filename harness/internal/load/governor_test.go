@@ -81,6 +81,16 @@ func TestConnectionsFollowTheNeed(t *testing.T) {
 	}
 }
 
+// If only writes were stuck, the store isn't to blame for the reads that had no connection.
+func TestAStallOfWritesAloneIsNotCongestion(t *testing.T) {
+	for longestRead, want := range map[time.Duration]bool{0: true, time.Millisecond: false, 3 * time.Second: true} {
+		w := waitTally{stalled: 3 * time.Second, backlogged: 3 * time.Second, longestWrite: 3 * time.Second, longestRead: longestRead}
+		if got := w.isCongested(true); got != want {
+			t.Errorf("with reads of up to %v: got %t", longestRead, got)
+		}
+	}
+}
+
 // sendTo sends 1,000 puts per second, each of which needs a connection. A budget of 0 means that the store is the run's own.
 func sendTo(t *testing.T, store *queueingStore, budget int) history.Meta {
 	const text = "version: 1\ntarget: {nodes: 1}\nload: {workload: puts, rate: 1000/s, arrival: constant, clients: 8..4000, warmup: 3s, duration: 10s}"

@@ -23,7 +23,8 @@ const (
 func (g *Guard) limitConnections(plan *plans.Plan, d *database) error {
 	spare, why := g.spareConnections(d)
 	if why == "" {
-		g.budget.LimitConnections(d.node, max(connpool.DefaultLimit, plan.Meta.Clients), false)
+		const minConnections = 4 // for the final reads and the cleanup
+		g.budget.LimitConnections(d.node, max(minConnections, plan.Meta.Clients, min(connpool.DefaultLimit, plan.Meta.MostClients)), false)
 		return nil
 	}
 	needed, hint := g.neededConnections(plan)

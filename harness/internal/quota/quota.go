@@ -186,8 +186,8 @@ func (g *Guard) update() {
 			g.budget.StopBecauseFull(history.OutOfSpace)
 		case d.evicted():
 			g.budget.StopBecauseFull(evicting)
-		case d.last.InMemory && d.last.DBBytes > quota/100*stopPercent:
-			g.budget.Exhaust()
+		case d.last.InMemory && d.last.DBBytes > max(d.first.DBBytes, quota/100*stopPercent):
+			g.budget.StopBecauseFull(nearLimit)
 		}
 	}
 }
@@ -248,14 +248,18 @@ func (g *Guard) describe(d *database) string {
 	return fmt.Sprintf("the database at %s has %s, and a benchmark stays below %d%% of the quota of %s", endpoint, size, usablePercent, quota)
 }
 
-const evicting = "the store reached its memory limit, and evicted keys"
+// The signs of a full store that its measurements give.
+const (
+	evicting  = "the store reached its memory limit, and evicted keys"
+	nearLimit = "the load ended early, because the store's memory use came close to its limit"
+)
 
 // describeFull explains the first sign of a full store.
 func describeFull(sign string) string {
 	switch sign {
 	case history.OutOfSpace:
 		return "the cluster has raised a NOSPACE alarm, and rejects all clients' writes until space is freed and the alarm is disarmed"
-	case evicting:
+	case evicting, nearLimit:
 		return sign
 	}
 	return "the store is full, and rejected a write: " + sign

@@ -88,6 +88,9 @@ func (x *exchange) send(ctx context.Context, known *familiar) (err error) {
 	c := x.client
 	x.room.release()
 	x.answer, err = c.roundTrip(ctx, c.transports[x.form.protocol], x.sent)
+	if err == nil && x.answer.Status == ask {
+		err = x.followAsk(ctx)
+	}
 	for range x.answer.refusals {
 		x.earlier = append(x.earlier, history.Attempt{Node: c.node, Error: overLimit.Error()})
 	}

@@ -67,6 +67,9 @@ func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 func speakRedis(c *connection) exchanger {
 	out := bufio.NewWriter(c)
 	return func(r Request) (Answer, error) {
+		if r.asking {
+			writeAll(out, "*1\r\n$6\r\nASKING\r\n")
+		}
 		writeAll(out, "*", strconv.Itoa(len(r.Words)), "\r\n")
 		for _, word := range r.Words {
 			writeAll(out, "$", strconv.Itoa(len(word)), "\r\n", word, "\r\n")
@@ -75,6 +78,9 @@ func speakRedis(c *connection) exchanger {
 			return Answer{}, err
 		}
 		reply, err := readReply(c.in, 0, new(Items))
+		if r.asking && err == nil {
+			reply, err = readReply(c.in, 0, new(Items))
+		}
 		if err != nil {
 			return Answer{}, err
 		}

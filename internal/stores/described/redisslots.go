@@ -14,8 +14,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 )
 
-// moved is the error with which a member of a Redis Cluster names the owner of a key.
-const moved = "MOVED"
+// With these errors, a member of a Redis Cluster names the owner of a key's slot, or the member to which that slot is migrating.
+const moved, ask = "MOVED", "ASK"
 
 const slotCount = 16384
 
@@ -89,6 +89,27 @@ func (c *client) followMove(key, address string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.owners[s.slotOf(key)] = leaders.Named(address, c.way.Addresses, c.node)
+}
+
+// followAsk takes one request to the member that is importing its slot, if this client can reach that member.
+func (x *exchange) followAsk(ctx context.Context) error {
+	c, way := x.client, x.client.way
+	importer := leaders.Named(x.answer.Body, way.Addresses, c.node)
+	way.Endpoint = way.Members[importer]
+	if way.Endpoint == "" {
+		return nil
+	}
+	console, err := c.RedisConsole(importer, way)
+	if err != nil {
+		return err
+	}
+	defer console.Close()
+	x.earlier = append(x.earlier, history.Attempt{Node: c.node, Error: ask + " " + string(importer)})
+	request := x.sent
+	request.asking = true
+	x.answer, err = console.Exchange(ctx, request)
+	x.answer.By = importer
+	return err
 }
 
 // slotOf returns the slot of the Redis key that the target file makes of a key.

@@ -23,6 +23,7 @@ type Request struct {
 	Room    *Room // for its answer
 
 	wantsHeaders bool // of its answer
+	asking       bool // Redis' ASKING must precede it
 	readOnly     bool // sending it twice is harmless
 }
 
