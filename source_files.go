@@ -65,7 +65,7 @@ import "embed"
 //go:embed harness/internal/footprint/*[^t].go
 //go:embed harness/internal/judge/*[^t].go
 //go:embed harness/internal/live/*[^t].go harness/internal/live/newest.go
-//go:embed harness/internal/load/*[^t].go
+//go:embed harness/internal/load/*[^t].go harness/internal/load/throughput.go
 //go:embed harness/internal/monitor/*[^t].go
 //go:embed harness/internal/plans/*[^t].go harness/internal/plans/adapt.go
 //go:embed harness/internal/powercut/*[^t].go harness/internal/powercut/powercut.go
