@@ -13,7 +13,7 @@ import (
 )
 
 // DefaultHold is the length of a fault if none is given.
-const DefaultHold = 3 * time.Second
+const DefaultHold = faultnames.DefaultLength
 
 // Step is one line of a schedule.
 type Step struct {

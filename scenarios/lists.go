@@ -74,13 +74,13 @@ func steps(to *[]Step, faults []string) rows[Step] {
 			{"target", "members to target: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
 			{"shape", "variant of the fault, or its amount: one-way, 35ms..55ms, slow=20ms (docs/FAULTS.md#your-own-numbers)", text{&s.Shape}},
 			{"on", "event that triggers the fault: new-leader, saved, a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/SCHEDULES.md#faults-at-events)", text{&s.On}},
-			{"for", "how long the fault lasts; for run, the time limit of its command", duration(&s.For)},
+			{"for", "how long the fault lasts; for run, the time limit of its command; default: 3s", duration(&s.For)},
 			{"command", "shell command for the `run` fault (docs/REHEARSALS.md#your-own-commands)", text{&s.Command}},
 			{"provoke", "treat the fault like a random one: its targets may get no load, and it may last longer (docs/FAULTS.md#what-whitewater-adds)", optional{boolean{&s.Provoke}, s.Provoke}},
 			{"storm", "make the fault a storm step, which may overlap other storm steps (docs/STORMS.md#steps)", optional{boolean{&s.Storm}, s.Storm}},
 			{"stays", "keep a storm step active until the other members serve requests again", optional{boolean{&s.Stays}, s.Stays}},
 		}
-	}, []string{"do", "for"}}
+	}, []string{"do"}}
 }
 
 // stepTarget is the target of a step. Several nodes may be written as a list.

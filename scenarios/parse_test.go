@@ -252,3 +252,13 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestAStepNeedsNoLength(t *testing.T) {
+	s, err := Parse("s.yaml", []byte("version: 1\nfaults: { at: [{ t: 2s, do: compact }, { t: 8s, do: kill, for: 1s }] }\n"), Names{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if at := s.Faults.At; at[0].For != 3*time.Second || at[1].For != time.Second {
+		t.Errorf("got %v", at)
+	}
+}

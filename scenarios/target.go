@@ -19,7 +19,8 @@ import (
 
 // IsTargetFile reports whether the name of a target is the path of a file that describes one, or stands for such a file.
 func IsTargetFile(name string) bool {
-	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") || strings.HasPrefix(name, MaelstromPrefix)
+	extension := strings.ToLower(filepath.Ext(name))
+	return extension == ".yaml" || extension == ".yml" || strings.HasPrefix(name, MaelstromPrefix)
 }
 
 // targetName is the name of a driver, or the path of a target file.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -64,3 +65,6 @@ func WithAliases(faults []string) []string {
 	}
 	return all
 }
+
+// DefaultLength is how long a fault lasts if its flag or its step in a file doesn't say.
+const DefaultLength = 3 * time.Second
