@@ -58,3 +58,32 @@ func TestRemoveInPages(t *testing.T) {
 		t.Errorf("removed %d, others %d, left %v, %v", removed, others, left, err)
 	}
 }
+
+// Each sequential write needs one fsync, and those from before the first look don't count.
+func TestUsageOfAnExistingMember(t *testing.T) {
+	t.Parallel()
+	theirs := launch(t, cluster.Spec{Nodes: 1})
+	s := &system{foreign: true, nodes: map[history.NodeID]*node{}, probes: map[history.NodeID]*client{}, dials: Access{}.dialler(false)}
+	if err := s.identify(bounded(t), theirs.Endpoints["n1"]); err != nil {
+		t.Fatal(err)
+	}
+	defer s.probes["n1"].Close()
+	const writes = 20
+	for _, want := range []int64{0, writes} {
+		for range writes {
+			if res := s.probes["n1"].Do(bounded(t), history.Request{Kind: history.Put, Key: "k", Value: "v"}); res.Outcome != history.OK {
+				t.Fatal(res.Error)
+			}
+		}
+		var fsyncs int64
+		// On a busy machine, a look can time out, and the next one makes up for it.
+		for ctx, before := bounded(t), s.nodes["n1"].metrics.fsync; s.nodes["n1"].metrics.fsync == before && ctx.Err() == nil; {
+			for _, count := range s.reportedUsage(ctx, "n1").Fsyncs {
+				fsyncs += count
+			}
+		}
+		if fsyncs < want || fsyncs > want*3/2 {
+			t.Errorf("%d fsyncs, want about %d", fsyncs, want)
+		}
+	}
+}

@@ -40,8 +40,8 @@ func Connect(ctx context.Context, access Access, spec cluster.Spec) (*cluster.Cl
 	}
 	c := &cluster.Cluster{Driver: "etcd", Version: s.version, Nodes: s.order, Endpoints: make(map[history.NodeID]string),
 		Dial: s.dial, Status: s.status, Watch: s.watch, Close: s.close, Lost: s.lost, Reach: s.admitted(access, secure),
-		BulkRate: bulkRate(s.version),
-		Collect:  func(context.Context) ([]history.Evidence, error) { return nil, nil }}
+		BulkRate: bulkRate(s.version), Usage: s.reportedUsage,
+		Collect: func(context.Context) ([]history.Evidence, error) { return nil, nil }}
 	if access.Prefix != "" {
 		c.Capacity = (&capacities{system: s, prefix: access.Prefix}).of
 	}

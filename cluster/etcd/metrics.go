@@ -31,6 +31,7 @@ type metrics struct {
 	of            machine.Process
 	fsync, commit timings
 	resident      int64
+	started       float64 // in Unix seconds
 	cpu           time.Duration
 	capacity      cluster.Capacity
 }
@@ -48,13 +49,34 @@ func (s *system) usage(ctx context.Context, id history.NodeID) history.Usage {
 	if err != nil || proc.State() != "running" {
 		return used
 	}
-	now, err := s.scrape(ctx, n)
+	now, err := s.scrape(ctx, n.toClient)
 	if err != nil {
 		return used
 	}
 	if now.of = proc; n.metrics.of != proc {
 		n.metrics = metrics{}
 	}
+	return n.addMetrics(used, now)
+}
+
+// reportedUsage returns what a member of an existing cluster says that it has used. That includes the work for its other clients.
+func (s *system) reportedUsage(ctx context.Context, id history.NodeID) history.Usage {
+	n := s.nodes[id]
+	if n.balanced { // each request may reach another member
+		return history.Usage{}
+	}
+	now, err := s.scrape(ctx, addressOf(n.endpoint))
+	if err != nil || now.fsync.sum == 0 { // a proxy has metrics of its own, but no log
+		return history.Usage{}
+	}
+	if n.metrics.fsync.sum == 0 || now.started != n.metrics.started { // the counters include the time before the load
+		n.metrics = now
+	}
+	return n.addMetrics(history.Usage{}, now)
+}
+
+// addMetrics adds the difference between a member's metrics and its previous ones to its usage.
+func (n *node) addMetrics(used history.Usage, now metrics) history.Usage {
 	used.Fsyncs, used.FsyncTime = now.fsync.since(n.metrics.fsync)
 	used.Commits, used.CommitTime = now.commit.since(n.metrics.commit)
 	if used.Memory == 0 {
@@ -65,10 +87,10 @@ func (s *system) usage(ctx context.Context, id history.NodeID) history.Usage {
 }
 
 // scrape asks a member for its metrics, and bypasses the links for that.
-func (s *system) scrape(ctx context.Context, n *node) (metrics, error) {
+func (s *system) scrape(ctx context.Context, member address) (metrics, error) {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
-	response, err := s.dials.getter(n.toClient)(ctx, "metrics")
+	response, err := s.dials.getter(member)(ctx, "metrics")
 	if err != nil {
 		return metrics{}, err
 	}
@@ -100,6 +122,7 @@ func readMetrics(r io.Reader) (m metrics, err error) {
 		return min(max(sum, 0), 1<<62) // "unlimited" is a larger number than int64 holds
 	}
 	m.resident, m.cpu = int64(value("process_resident_memory_bytes")), inSeconds(value("process_cpu_seconds_total"))
+	m.started = value("process_start_time_seconds")
 	m.capacity = cluster.Capacity{
 		OpenFiles: int64(value("process_open_fds")), MaxFiles: int64(value("process_max_fds")), QuotaBytes: int64(value(quota)),
 		DBBytes: int64(value(size + "_in_bytes")), InUseBytes: int64(value(size + "_in_use_in_bytes")),
