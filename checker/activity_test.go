@@ -49,7 +49,7 @@ func TestActivityWithoutMajority(t *testing.T) {
 		{"two of five are dead", 5, []string{"fault 0 [10s 10s 13s 14s] kill minority nodes=(n1 n2) took-effect"}, []time.Duration{0, 10, 14, 30},
 			"unknown: only 0 operations succeeded in the faulty phase of 4 s"},
 		{"nobody says that they died", 3, []string{"fault 0 [10s 10s 13s 14s] kill all nodes=(n1 n2 n3)"}, []time.Duration{0, 10, 14, 30},
-			"unknown: only 0 operations succeeded in the faulty phase of 4 s"},
+			"unknown: fault kill on n1, n2, n3 at 10.000 s had no effect\n=>   detail: only 0 operations succeeded in the faulty phase of 4 s"},
 		{"they never come back", 3, []string{down}, []time.Duration{0, 10}, "unknown: no operation succeeded for 16.1 s from 9.901 s on"},
 		{"they come back and elect a leader", 3, []string{down}, []time.Duration{0, 10, 17, 30}, "pass"},
 		{"a leader comes back, and the others elect one all that time", 3, []string{"fault 0 [10s 10s 13s 14s] kill leader nodes=(n1) took-effect"},
@@ -78,7 +78,8 @@ func TestActivityWithoutMajority(t *testing.T) {
 		}
 		h.Sort()
 		sameSentences(t, h)
-		if got := said(check.Alone(health.Activity)(context.Background(), h, Limits{}))[0]; !strings.HasPrefix(strings.TrimPrefix(got, "=> "), test.want) {
+		got := strings.Join(said(check.Alone(health.Activity)(context.Background(), h, Limits{})), "\n")
+		if !strings.HasPrefix(strings.TrimPrefix(got, "=> "), test.want) {
 			t.Errorf("%s: %s, want %s", test.name, got, test.want)
 		}
 	}

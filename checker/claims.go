@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/client"
+	"github.com/whitewater-kv/whitewater/checker/keys"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -28,9 +30,26 @@ func bind(checkers []Checker, h *history.History) []Checker {
 	skip := func(context.Context, *history.History, Limits) Result { return Result{Verdict: Skipped, Why: why} }
 	bound := slices.Clone(checkers)
 	for i, c := range bound {
-		if !verdict.OfMembers(c.Name) && c.Name != kept {
+		if c.Name == "durable" && h.Meta.ExistingKeys == "" {
+			bound[i] = incremental(c.Name, c.Doc, func(w *check.Window) check.Follower { return lossCounter{keys.Durable(w), why} })
+		} else if !verdict.OfMembers(c.Name) && c.Name != kept {
 			bound[i] = whole(c.Name, c.Doc, skip, never)
 		}
 	}
 	return bound
+}
+
+// lossCounter is the check "durable" for a store that may lose writes. It counts them, but has no verdict.
+type lossCounter struct {
+	check.Follower
+	why string
+}
+
+func (l lossCounter) Result(ctx context.Context, w *check.Window) Result {
+	found := l.Follower.Result(ctx, w)
+	res := Result{Verdict: Skipped, Why: l.why, Keys: found.Keys, LostWrites: found.LostWrites}
+	if found.Ops > 0 && len(w.History.Faults) > 0 {
+		check.Untested(&res, "records", l.why)
+	}
+	return res
 }

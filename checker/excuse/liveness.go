@@ -45,7 +45,7 @@ var ofLiveness = []Excuse{
 		Name:     FaultyLeader,
 		Reason:   "the majority still followed a leader that a fault had slowed down or partly cut off, and Raft only replaces a leader that falls silent",
 		Guess:    true,
-		Symptoms: "availability: stall",
+		Symptoms: "availability: stall; activity",
 	},
 	{
 		Name:     DisruptiveMember,
@@ -189,17 +189,21 @@ const (
 	shortLoad       = 5 * time.Minute
 )
 
-// mayBeLarge reports whether a store may rightly be slow. During the load, its length only counts if the members don't report their size.
+// mayBeLarge reports whether a store may rightly be slow. Only the load before the outage counts, and for a stall only if the members don't
+// report their size.
 func mayBeLarge(h *history.History, f *verdict.Finding) bool {
 	var largest int64
 	var led time.Duration // a store doesn't grow after it has lost its last leader; 0 = its members never name one
 	for i := range h.Statuses {
 		s := &h.Statuses[i]
+		if s.At > outageEnd(h, f) {
+			break
+		}
 		if largest = max(largest, s.DBBytes); s.Leader != "" {
 			led = max(led, s.At)
 		}
 	}
-	long := min(f.At, h.Meta.LoadEnd, cmp.Or(led, verdict.Forever))-h.Meta.LoadStart > shortLoad
+	long := min(cmp.Or(f.From, f.At), h.Meta.LoadEnd, cmp.Or(led, verdict.Forever))-h.Meta.LoadStart > shortLoad
 	return largest > smallStoreBytes || long && (largest == 0 || f.Check == "recovery")
 }
 

@@ -158,11 +158,11 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 	if a.tally.onlyAborted() {
 		f.Doubt("too-few-of-a-kind", "all %d compare-and-swaps that were served were aborted, so none of them could be checked", a.tally.aborted)
 	}
-	lost := a.progress.judge(f)
 	for len(a.unmet) > 0 {
 		a.meet()
 	}
 	faults(f, a.met)
+	lost := a.progress.judge(f) // its doubts come last, so a result that names one has no other kind
 	summary := fmt.Sprintf("%d operations succeeded while the load ran, including late warm-up operations, and %d faults took effect", total, h.FaultCount())
 	if lost > 0 {
 		summary += fmt.Sprintf("; %s without a majority are not counted", certificate.Ago(lost))

@@ -1,11 +1,15 @@
 package health
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/moments"
 )
@@ -104,32 +108,75 @@ func (p *progress) count(op period) {
 
 // judge files the doubts, and returns for how long faults left no majority.
 func (p *progress) judge(f *check.Findings) (lost time.Duration) {
-	lasted, rest := map[string]time.Duration{}, []period{{p.h.Meta.RestStart, p.h.Meta.RestEnd}}
-	for _, phase := range p.phaser.Phases() {
-		without := overlap(p.excused, phase.From, phase.To)
-		lasted[phase.Name] += phase.To - phase.From - without - overlap(rest, phase.From, phase.To)
-		if phase.Name == "faulty" {
-			lost += without
+	doubts := p.doubts(nil)
+	if remaining := p.doubts(p.underStalledLeader()); len(remaining) < len(doubts) {
+		outage := verdict.OfMember(broken.Stall, "", p.h.Meta.LoadEnd).Pleading(excuse.FaultyLeader, "")
+		if f.Excused(outage, doubts[0].why) {
+			doubts = remaining
 		}
+	}
+	for _, d := range doubts {
+		f.Doubt(d.name, "%s", d.why)
+	}
+	for _, phase := range p.phaser.Phases() {
+		if phase.Name == "faulty" {
+			lost += overlap(p.excused, phase.From, phase.To)
+		}
+	}
+	return lost
+}
+
+type doubt struct{ name, why string }
+
+// doubts returns the times with too few successes, apart from some periods that have an explanation.
+func (p *progress) doubts(explained []period) (all []doubt) {
+	rest := []period{{p.h.Meta.RestStart, p.h.Meta.RestEnd}}
+	counted := func(from, to time.Duration) time.Duration {
+		return to - from - overlap(p.excused, from, to) - overlap(rest, from, to) - overlap(explained, from, to)
+	}
+	lasted := map[string]time.Duration{}
+	for _, phase := range p.phaser.Phases() {
+		lasted[phase.Name] += counted(phase.From, phase.To)
 	}
 	var longest, since time.Duration
 	for _, gap := range p.silent {
-		if length := gap.to - gap.from - overlap(p.excused, gap.from, gap.to) - overlap(rest, gap.from, gap.to); length > longest {
+		if length := counted(gap.from, gap.to); length > longest {
 			longest, since = length, gap.from
 		}
 	}
 	if longest > electing*p.tempo {
-		f.Doubt("no-service", "no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
+		why := fmt.Sprintf("no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
+		all = append(all, doubt{"no-service", why})
 	}
 	for _, phase := range []struct {
 		name  string
 		limit time.Duration
 	}{{"quiet", lasting * p.tempo}, {"faulty", p.failoverTime()}, {"recovery", recovering * p.tempo}} {
 		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit+p.timeForEnough() && n < enoughInPhase {
-			f.Doubt("idle-phase", "only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
+			why := fmt.Sprintf("only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
+			all = append(all, doubt{"idle-phase", why})
 		}
 	}
-	return lost
+	return all
+}
+
+// underStalledLeader returns the times in which the other members kept following a leader whose disk a fault had stalled.
+// Raft doesn't replace such a leader, so an outage then is the experiment's result, and not a lack of evidence.
+func (p *progress) underStalledLeader() (all []period) {
+	for _, fault := range p.h.Faults {
+		during := period{verdict.FaultBegin(fault), fault.Heal}
+		if len(all) > 0 {
+			during.from = max(during.from, all[len(all)-1].to)
+		}
+		if during.to <= during.from || fault.Storm || !fault.Does(history.StallsDisk) {
+			continue
+		}
+		leaders := viewOf(p.h.StatusesBetween((during.from+during.to)/2, during.to), without(p.h.Meta.Nodes, fault.Nodes)).leaders
+		if len(leaders) == 1 && slices.Contains(fault.Nodes, leaders[0]) {
+			all = append(all, during)
+		}
+	}
+	return all
 }
 
 // failoverTime returns how long faults may last without any success. A store whose start-up was measured is that of a target file, and

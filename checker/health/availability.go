@@ -108,10 +108,11 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 	if a.stalls == nil {
 		return f.Done(0, "", "the history doesn't show when faults were active")
 	}
-	if why := a.unjudged(h, len(f.Filed.Excused) > 0); why != "" {
+	if why, suspicious := a.unjudged(h, len(f.Filed.Excused) > 0); why != "" {
 		res := f.Done(0, "", why)
 		if res.Verdict == verdict.Skipped {
 			check.Untested(&res, "records", why)
+			res.Incidental = !suspicious
 		}
 		return res
 	}
@@ -124,7 +125,8 @@ func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result
 const suspiciousTempos = 3
 
 // unjudged says why the absence of a stall proves nothing, or returns "". excused says that a stall was found, and has an excuse.
-func (a *availability) unjudged(h *history.History, excused bool) string {
+// suspicious says that there was an outage, and not just too little time for one.
+func (a *availability) unjudged(h *history.History, excused bool) (why string, suspicious bool) {
 	m, disturbed, shortest := &h.Meta, disturbancesIn(h), a.stalls.cluster.shortest
 	calmFor := func(within period, least time.Duration) bool {
 		return slices.ContainsFunc(disturbed.calm(within, m.Nodes, len(m.Nodes)/2+1), func(p calmPeriod) bool { return p.to-p.from >= least })
@@ -137,19 +139,19 @@ func (a *availability) unjudged(h *history.History, excused bool) string {
 		case !silent || excused || !calmFor(during, suspiciousTempos*history.Tempo(m.ElectionTimeout)):
 		case calmFor(during, shortest):
 			return fmt.Sprintf("nothing succeeded for %s around %s at %s, but there were too few failed requests to prove a stall",
-				certificate.Ago(a.longest[i]), fault.Name, h.When(during.from))
+				certificate.Ago(a.longest[i]), fault.Name, h.When(during.from)), true
 		default:
 			return fmt.Sprintf("the quorum served no requests during %s at %s, but a stall must last at least %s",
-				fault.Name, h.When(during.from), certificate.Ago(shortest))
+				fault.Name, h.When(during.from), certificate.Ago(shortest)), true
 		}
 	}
 	if storm := h.Storm(); storm != nil && a.wrote > storm.Heal {
-		return "" // the load went on until the majority had made progress, and would have lasted long enough for a stall
+		return "", false // the load went on until the majority had made progress, and would have lasted long enough for a stall
 	}
 	if !calmFor(period{m.LoadStart, m.LoadEnd}, shortest) {
-		return fmt.Sprintf("the check needs a healthy quorum for at least %s", certificate.Ago(shortest))
+		return fmt.Sprintf("the check needs a healthy quorum for at least %s", certificate.Ago(shortest)), false
 	}
-	return ""
+	return "", false
 }
 
 // firstAfter returns how long after a moment the first operation succeeded, of those called at that moment or later.

@@ -121,6 +121,7 @@ type answer struct {
 	rev    int64         // of the pair, or of the last delete; 0: not known
 	over   time.Duration // when all that can have left it was over; -1: nothing can
 	reads  []*history.Op
+	newer  int // acknowledged writes that were sent after over, and so should have replaced it
 }
 
 func (d *durable) at(name string) *finalKey {
@@ -196,8 +197,12 @@ func (d *durable) wrote(op *history.Op, req *history.Request, res *history.Resul
 	for i := range k.answers {
 		a := &k.answers[i]
 		if !a.leftBy(req) {
+			if res != nil && op.Call > a.over {
+				a.newer++
+			}
 			continue
 		}
+		a.newer = 0
 		if a.over = max(a.over, over); a.absent {
 			a.rev = max(a.rev, op.Result.Header.Revision)
 		}
@@ -248,15 +253,20 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 			shown, finals = append(shown, a), append(finals, a.reads...)
 		}
 	}
+	readEverywhere := true
 	for _, node := range d.History.Meta.Nodes {
 		if !slices.ContainsFunc(finals, func(op *history.Op) bool { return op.Node == node }) {
 			d.unread[node]++
+			readEverywhere = false
 		}
 	}
 	if len(d.History.Meta.Nodes) == 0 && len(finals) == 0 {
 		d.unread["any member"]++
 	}
 	removed := k.leased || d.wiped.Has(name) // perhaps, without a trace
+	if readEverywhere {
+		d.Filed.LostWrites += k.lostWrites(shown, removed)
+	}
 	for _, a := range shown {
 		i := slices.IndexFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
 		switch {
@@ -278,6 +288,23 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 		d.differ(name, shown[0], shown[1], finals)
 	}
 	return len(finals)
+}
+
+// lostWrites returns how many acknowledged writes are newer than everything that any member showed after them.
+func (k *finalKey) lostWrites(shown []*answer, removed bool) int {
+	var counts []int
+	for _, a := range shown {
+		neverWritten := !a.absent && a.over < 0
+		readAfterwards := slices.ContainsFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
+		if neverWritten || a.absent && removed || !readAfterwards {
+			return 0
+		}
+		counts = append(counts, a.newer)
+	}
+	if len(counts) == 0 {
+		return 0
+	}
+	return slices.Min(counts)
 }
 
 func (d *durable) differ(name string, a, b *answer, finals []*history.Op) {

@@ -35,6 +35,10 @@ type Result struct {
 	Known []KnownBug `json:"known,omitempty"`
 	// Excused counts the broken rules that aren't violations, by their excuses.
 	Excused []Excused `json:"excused,omitempty"`
+	// Incidental says that the check was skipped because the run wasn't set up for it. That is only news to someone who has asked for the check.
+	Incidental bool `json:"incidental,omitempty"`
+	// LostWrites counts the acknowledged writes that the final reads prove lost, whether or not that is a violation.
+	LostWrites int `json:"lost_writes,omitempty"`
 	// Doubt names the first reason for which the verdict is Unknown, for counting: "too-few-operations". It may be empty.
 	Doubt string `json:"doubt,omitempty"`
 	// Explained is what went wrong because of a fault, and not by the store's own mistake: a sentence each.
@@ -43,6 +47,9 @@ type Result struct {
 	// again. The verdict is then Unknown, and says nothing of the store.
 	Bug string `json:"bug,omitempty"`
 }
+
+// PassedWithExcuse reports whether the check passed although a rule was broken.
+func (r *Result) PassedWithExcuse() bool { return r.Verdict == Pass && len(r.Excused) > 0 }
 
 // Excuse takes back a violation. What was found stays in the details.
 func (r *Result) Excuse(why string) {
