@@ -112,9 +112,10 @@ func stateClaims(s *scenarios.Scenario, m model, want truth) (holds []bool) {
 	}
 	for _, factor := range []float64{.9, 1.1} {
 		for _, p := range quantiles {
-			state(factor > 1, "write.%s < %.4fms", p.name, factor*want.quantile(p.q).Seconds()*1000)
+			limit := factor * want.quantile(p.q).Seconds()
+			state(want.servedWithin(seconds(limit)) >= p.q, "write.%s < %.4fms", p.name, limit*1000)
 		}
-		state(factor > 1, "write.mean < %.4fms", factor*want.mean().Seconds()*1000)
+		state(factor > 1 && want.refused == 0, "write.mean < %.4fms", factor*want.mean().Seconds()*1000)
 		if want.answers > 0 {
 			state(factor < 1, "write.rate >= %.3f/s", factor*want.rate())
 		}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/history"
@@ -48,7 +49,7 @@ func TestEveryMetricEverywhere(t *testing.T) {
 				options.Work.Values[m.Name] = float64(i)
 			}
 		}
-		sum := reports.Summarise(h, nil, options)
+		sum := reports.Summarise(h, checker.Judge(t.Context(), h, []string{"durable"}, checker.Limits{}), options)
 		sum.Exit = reports.ExitPass
 		stored, baseline := storedRuns(t, sum)
 		texts := seriesTexts(t, sum)

@@ -74,3 +74,9 @@ func (t truth) mean() (mean time.Duration) {
 func (t truth) quantile(q float64) time.Duration {
 	return t.latencies[int(math.Ceil(q*float64(len(t.latencies))))-1]
 }
+
+// servedWithin returns the share of all requests that were served in less than some time. A refused one never was.
+func (t truth) servedWithin(limit time.Duration) float64 {
+	served, _ := slices.BinarySearch(t.latencies, limit)
+	return float64(served) / float64(t.due)
+}

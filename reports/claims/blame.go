@@ -53,8 +53,9 @@ func (j *Judged) looksSlow(r *latency.Recording) bool {
 // needsMoreClients reports whether the verdict might be another one if no operation had waited for a client.
 func (j *Judged) needsMoreClients(r *latency.Recording) bool {
 	switch {
-	case j.Metric.Gap: // clients that are stuck don't notice that the store is back
-		return j.looksSlow(r) && r.Delayed(latency.All, j.Phase)
+	case j.Metric.Gap: // clients that are stuck don't notice that the store is back, but only until they give up
+		stuck := float64(r.Latency(latency.All, latency.All, latency.Send).Max())
+		return j.looksSlow(r) && r.Delayed(latency.All, j.Phase) && j.Holds(max(0, j.Lo-2*stuck)) == j.Holds(0)
 	case !j.Metric.PerOp:
 		return false
 	case j.Unit == Ratio:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -27,7 +28,8 @@ type Claim struct {
 	Sign   string        // "<", "<=", ">", ">=", "=="; "" for checks
 	Limit  float64
 	Unit   Unit
-	Base   string // the phase that a Ratio is relative to
+	Member history.NodeID // the only one that counts; "" = all
+	Base   string         // the phase that a Ratio is relative to
 }
 
 // Unit is what a claim's numbers count.
@@ -115,7 +117,7 @@ type parser struct {
 	expr  string
 	at    int
 	claim Claim
-	// noWindow refuses time windows.
+	// noWindow refuses time windows and members.
 	noWindow bool
 }
 
@@ -184,7 +186,7 @@ func withDefaults(name string) string {
 	return name[:last] + cmp.Or(synonyms[name[last:]], name[last:])
 }
 
-// phase reads what is in braces: a phase, a time window, or both, as in {quiet, 10s..20s}.
+// phase reads what is in braces: a phase, a time window, and a member, as in {quiet, 10s..20s, n2}.
 func (p *parser) phase() *Error {
 	if p.at >= len(p.expr) || p.expr[p.at] != '{' {
 		return nil
@@ -201,6 +203,10 @@ func (p *parser) phase() *Error {
 		}
 		phases := []string{latency.Quiet, latency.Faulty, latency.Recovery, latency.All}
 		switch {
+		case memberPattern.MatchString(text):
+			if err := p.member(text, at); err != nil {
+				return err
+			}
 		case strings.Contains(text, ".."):
 			if err := p.window(text, at); err != nil {
 				return err
@@ -209,7 +215,7 @@ func (p *parser) phase() *Error {
 			p.claim.Phase = text
 		default:
 			return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("unknown phase %q%s", text, spelling.Meant(text, phases)),
-				Allowed: strings.Join(phases, ", ") + map[bool]string{false: "; or a time, such as 10s..20s"}[p.noWindow]}
+				Allowed: strings.Join(phases, ", ") + map[bool]string{false: "; or a time, such as 10s..20s; or a member, such as n2"}[p.noWindow]}
 		}
 	}
 	p.at++

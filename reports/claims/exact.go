@@ -2,6 +2,7 @@ package claims
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -77,4 +78,23 @@ func (j *Judged) leaderChanges(f Facts) {
 	}
 	j.N = int64(f.LeaderChanges)
 	j.exactly(float64(f.LeaderChanges))
+}
+
+// lostWrites is a lower bound unless the store has passed the check of its durability: a later write to the same key hides a loss.
+func (j *Judged) lostWrites(f Facts) {
+	at := slices.IndexFunc(f.Checks, func(r checker.Result) bool { return r.Checker == "durable" })
+	switch {
+	case at < 0:
+		j.inconclusive("the check durable didn't run")
+	case f.Checks[at].Verdict == checker.Pass && f.Checks[at].LostWrites == 0:
+		j.exactly(0)
+	case f.Checks[at].Verdict == checker.Unknown || f.Checks[at].Keys == 0:
+		j.inconclusive("%s", f.Checks[at].Why)
+	default:
+		j.exactly(float64(f.Checks[at].LostWrites))
+		j.AtLeast, j.Hi = true, math.Inf(1)
+		if j.Holds(j.Lo) != j.Holds(j.Hi) || j.Sign == "==" && j.Limit > j.Lo {
+			j.inconclusive("later writes to the same keys may hide losses")
+		}
+	}
 }

@@ -26,6 +26,9 @@ func (c Claim) Name() string {
 	if c.To > 0 {
 		scope = append(scope, units.FormatDuration(c.From)+".."+units.FormatDuration(c.To))
 	}
+	if c.Member != "" {
+		scope = append(scope, memberPrefix+string(c.Member))
+	}
 	if scope == nil {
 		return name
 	}
@@ -121,9 +124,7 @@ func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	if m.Unit == Truth || f.Work != nil && !m.Counted && !m.Timeless {
 		return quantity, false
 	}
-	if c.To > 0 && f.Part != nil {
-		f.Recording = f.Part(c.From, c.To)
-	}
+	f = c.narrow(f)
 	c.Unit, c.Sign, c.Limit = m.Unit, "", 0
 	j := Judged{Claim: c, Value: math.NaN(), part: 1, observed: true}
 	m.measurer()(&j, f)
@@ -131,7 +132,7 @@ func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	quantity.AtLeast = j.AtLeast
 	// A high percentile of a few faults is just their maximum.
 	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && float64(j.N)*(1-m.Quantile) < .999
-	meaningless := j.unsupported || j.AtLeast && j.Value < float64(LeastBound)
+	meaningless := j.unsupported || j.AtLeast && m.Unit == Duration && j.Value < float64(LeastBound)
 	return quantity, !redundant && !meaningless && !math.IsNaN(j.Value) && !math.IsInf(j.Value, 0)
 }
 

@@ -41,18 +41,7 @@ func parts(seconds int) int {
 // interval is the confidence interval of a statistic of the sample's seconds, from k parts. Where the parts have nothing to compare, it
 // is NaN; above a value that is not known (+Inf) there is no bound.
 func (s sample) interval(statistic func(weights []int64) float64, k int) (lo, hi float64) {
-	n := len(s.seconds)
-	var of []float64
-	weights := make([]int64, n)
-	for i := range k {
-		clear(weights)
-		for j := i * n / k; j < (i+1)*n/k; j++ {
-			weights[j] = 1
-		}
-		if v := statistic(weights); !math.IsNaN(v) {
-			of = append(of, v)
-		}
-	}
+	of := s.batches(statistic, k)
 	value := statistic(s.once())
 	switch {
 	case len(of) < 2 || math.IsNaN(value):
@@ -65,6 +54,22 @@ func (s sample) interval(statistic func(weights []int64) float64, k int) (lo, hi
 	}
 	reach := spread(of, value, func(v float64) float64 { return v })
 	return max(0, value-reach), value + reach
+}
+
+// batches returns the statistic of each of k parts of the sample that has one.
+func (s sample) batches(statistic func(weights []int64) float64, k int) (of []float64) {
+	n := len(s.seconds)
+	weights := make([]int64, n)
+	for i := range k {
+		clear(weights)
+		for j := i * n / k; j < (i+1)*n/k; j++ {
+			weights[j] = 1
+		}
+		if v := statistic(weights); !math.IsNaN(v) {
+			of = append(of, v)
+		}
+	}
+	return of
 }
 
 // spread is how far the interval reaches to each side of the value, on a scale.

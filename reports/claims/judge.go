@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -51,6 +52,7 @@ type Judged struct {
 type Facts struct {
 	Recording       *latency.Recording
 	Part            func(from, to time.Duration) *latency.Recording // a part of the load, measured alone
+	OfMember        func(latency.Window) *latency.Recording         // the same for a window that names a member
 	Recoveries      []Recovery
 	Failovers       []Recovery
 	CatchUps        []Recovery // one for each member that a fault affected
@@ -85,9 +87,7 @@ type Facts struct {
 func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	j := Judged{Claim: c, Value: math.NaN(), Lo: math.NaN(), Hi: math.NaN(), Confidence: Confidence, part: 1}
 	whole := f
-	if c.To > 0 && f.Part != nil {
-		f.Recording = f.Part(c.From, c.To)
-	}
+	f = c.narrow(f)
 	if span := f.Recording.Span(c.Phase); span > 0 {
 		j.part = float64(span) / float64(f.Recording.Length)
 	}
@@ -105,7 +105,10 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.allowForMachine(f)
 	j.spareStore(f)
+	j.missByErrors(f)
 	j.allowForOmission(f)
+	j.requireWholeScope(whole.Recording)
+	j.requireAllMembers(f.Statuses)
 	j.trimInterval(f.Recording)
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
@@ -116,16 +119,6 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 // coversFault reports whether a fault affected the claim's part of the load. Its seconds then differ by design, and not by chance.
 func (c Claim) coversFault(r *latency.Recording) bool {
 	return c.Phase != latency.Quiet && r.Span(latency.Faulty)+r.Span(latency.Recovery) > 0
-}
-
-// Windows returns the parts of the load that claims are about.
-func Windows(all []Claim) (windows []latency.Window) {
-	for _, c := range all {
-		if c.To > 0 {
-			windows = append(windows, latency.Window{From: c.From, To: c.To})
-		}
-	}
-	return windows
 }
 
 // opName names the claim's kind of operation in a sentence.
@@ -141,6 +134,9 @@ func (c Claim) place() string {
 	part := "the " + c.Phase + " phase"
 	if c.Phase == latency.All {
 		part = "this run"
+	}
+	if c.Member != "" {
+		part += " on " + string(c.Member)
 	}
 	if c.To == 0 {
 		return part
@@ -229,6 +225,13 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 // contains a distant limit. More batches then decide: they are more strongly correlated, for which the distance makes up.
 func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi float64) {
 	lo, hi = s.interval(statistic, parts(len(s.seconds)))
+	if j.final && j.Holds(lo) != j.Holds(hi) {
+		if best, missed := j.missedThroughout(s, statistic); missed && j.Holds(0) {
+			return best, hi
+		} else if missed {
+			return lo, best
+		}
+	}
 	margin := clearMargin
 	if len(s.seconds) < veryShort {
 		margin = 2
@@ -241,6 +244,23 @@ func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi flo
 		return low, high
 	}
 	return lo, hi
+}
+
+// missedThroughout reports whether even the best of many short batches misses the claim, and returns a bound for the true value. Unlike
+// Student's interval, that doesn't get wider if some batches get worse.
+func (j *Judged) missedThroughout(s sample, statistic func([]int64) float64) (bound float64, missed bool) {
+	if len(s.seconds) < mostParts {
+		return 0, false
+	}
+	batches := s.batches(statistic, mostParts)
+	if len(batches) < mostParts {
+		return 0, false
+	}
+	bound = max(slices.Max(batches), j.Value)
+	if j.Holds(0) {
+		bound = min(slices.Min(batches), j.Value)
+	}
+	return bound, !j.Holds(bound)
 }
 
 // tooShort makes a claim inconclusive whose phase is too short to say how much it varies.

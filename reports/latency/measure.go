@@ -26,7 +26,7 @@ func Measure(h *history.History) *Recording { return measure(h).Recording(Window
 
 // MeasurePart measures the load between two times, counted from its start, as if it had lasted only then.
 func MeasurePart(h *history.History, from, to time.Duration) *Recording {
-	return measure(h, Window{from, to}).Recording(Window{from, to})
+	return measure(h, Window{From: from, To: to}).Recording(Window{From: from, To: to})
 }
 
 func measure(h *history.History, windows ...Window) *Meter {
@@ -41,7 +41,11 @@ func measure(h *history.History, windows ...Window) *Meter {
 
 // Window is a part of the load, counted from its start. It is measured as if the load had lasted only then: what was due earlier counts
 // like the warm-up. The zero value is the whole load.
-type Window struct{ From, To time.Duration }
+type Window struct {
+	From, To time.Duration
+	// Member limits it to the operations whose last attempt went to one member; "" = all.
+	Member history.NodeID
+}
 
 // Meter measures a load while its operations pass, in memory that grows with its seconds and not with its operations.
 type Meter struct {

@@ -24,6 +24,7 @@ const packAfter = 1 << 16
 type part struct {
 	meta       *history.Meta
 	windowed   bool
+	member     history.NodeID // "" = all
 	start, end time.Duration
 	unsent     []int64
 	step       int
@@ -66,9 +67,13 @@ type latencies struct {
 
 func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packer) *part {
 	p := &part{
-		meta: meta, windowed: w != Window{}, start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
+		meta: meta, windowed: w.From != 0 || w.To != 0, member: w.Member,
+		start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
 		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{},
 		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]time.Duration{},
+	}
+	if p.member != "" { // the history doesn't say for which member they were meant
+		p.unsent = nil
 	}
 	if p.windowed {
 		length := p.end - start
@@ -147,6 +152,7 @@ func (p *part) pace(t timing, process history.Process) {
 func (p *part) add(t timing, phases []history.Phase) {
 	measured := p.measures(t)
 	switch {
+	case p.member != "" && t.node != p.member:
 	case p.meta.Untimed && measured:
 		p.counts[cell{phase: phaseNumber(""), kind: t.kind, outcome: t.outcome}]++
 	case p.meta.Untimed:

@@ -2,10 +2,12 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -17,7 +19,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
 		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: s.unlessHeldBack(opts.Planned),
-		OwnErrors: s.ownErrors(),
+		OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)
@@ -45,9 +47,6 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	for _, f := range s.Faults {
 		r := claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Resumed, LeaderGap: f.LeaderGap, Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast}
 		facts.Recoveries = append(facts.Recoveries, r)
-		if f.Failover != 0 {
-			facts.Failovers = append(facts.Failovers, claims.Recovery{Fault: r.Fault, FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast})
-		}
 		for _, c := range f.CatchUp {
 			name := string(c.Node) + " after " + r.Fault
 			facts.CatchUps = append(facts.CatchUps, claims.Recovery{Fault: name, FirstOK: c.Took, Uncertain: true, AtLeast: c.AtLeast})
@@ -65,8 +64,12 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		if why := cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)); why != "" { // the figures describe that, and not the store
 			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, why, 0, true
 		}
+		if c.Member != "" && len(h.Meta.Nodes) > 0 && !slices.Contains(h.Meta.Nodes, c.Member) {
+			judged.Why = fmt.Sprintf("there is no member %s, only %s", c.Member, verdict.NodeList(h.Meta.Nodes))
+		}
 		s.Claims = append(s.Claims, judged)
 	}
+	s.acceptClaimedOutage(facts)
 }
 
 func isClaimed(stated []claims.Claim, metric string) bool {

@@ -28,8 +28,18 @@ func (s *Summary) Coverage() []history.Coverage {
 }
 
 // Untested returns the gaps that don't decide the verdict, as "SUBJECT: REASON". The others are the reasons for UNKNOWN.
-func (s *Summary) Untested() (gaps []string) {
-	for _, c := range s.Coverage() {
+func (s *Summary) Untested() []string { return optionalGaps(s.Coverage()) }
+
+// BriefUntested is Untested without the gaps in what the user didn't ask for.
+func BriefUntested(s *Summary) []string {
+	return optionalGaps(slices.DeleteFunc(s.Coverage(), func(c history.Coverage) bool {
+		incidental := slices.ContainsFunc(s.Checks, func(r checker.Result) bool { return r.Incidental && r.Checker == c.Check && r.Why == c.Gap })
+		return incidental && !slices.Contains(s.chosen, c.Check)
+	}))
+}
+
+func optionalGaps(record []history.Coverage) (gaps []string) {
+	for _, c := range record {
 		if c.Short() && c.Optional {
 			gaps = append(gaps, c.Subject()+": "+c.Gap)
 		}

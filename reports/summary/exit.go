@@ -58,20 +58,22 @@ type Findings struct {
 	Allow       []string // "unknown", "claim"
 
 	onlyClaims bool // the history is imported, and has nothing for any check
+	outage     bool // the checks lack evidence because the store failed its requests
 }
 
 // Exit is the exit code of a run, with what was allowed on the way to it.
 func Exit(f Findings) (code int, allowed []string) {
 	codes := []int{ExitPass}
 	missed := slices.Contains(f.Claims, claims.Missed)
-	claimDecides := f.onlyClaims && missed && !slices.Contains(f.Allow, "claim")
+	claimFails := missed && !slices.Contains(f.Allow, "claim")
 	switch {
 	case f.Expect == "violation" && f.Safety == checker.Fail: // as it should be, whatever else stayed open
 	case f.Expect == "violation":
 		codes = append(codes, ExitUnknown)
 	case f.Safety == checker.Fail:
 		codes = append(codes, ExitViolation)
-	case f.Safety != checker.Pass && !claimDecides || f.Unknown:
+	case claimFails && (f.outage || f.onlyClaims && !f.Unknown):
+	case f.Safety != checker.Pass || f.Unknown:
 		codes = append(codes, ExitUnknown)
 	}
 	if missed {
@@ -102,7 +104,8 @@ func Exit(f Findings) (code int, allowed []string) {
 	return Worst(kept...), allowed
 }
 
-// ExitBesideMissedClaim is the run's exit code if another run of the same series has missed a claim. It differs if only a claim is inconclusive.
+// ExitBesideMissedClaim is the run's exit code if another run of the same series has missed a claim. It differs if only a claim is
+// inconclusive, or if an outage explains the gaps.
 func (s *Summary) ExitBesideMissedClaim() int {
 	if s.Exit != ExitUnknown {
 		return s.Exit
@@ -141,6 +144,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 		Safety: checker.Overall(s.Checks), Unknown: blocked, Environment: opts.Environment != "",
 		Internal: opts.Internal != "", Signal: opts.Signal, Expect: s.Expect, Allow: opts.Allow,
 		onlyClaims: h.Meta.Target == "import" && s.count(checker.Skipped) == len(s.Checks),
+		outage:     s.outageExplainsGaps(h),
 	}
 	for _, c := range s.Claims {
 		f.Claims = append(f.Claims, c.Verdict)

@@ -26,8 +26,7 @@ func ShowFailover(faults ...Fault) string {
 // failover returns the bounds of the failover time of the fault at index i.
 func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
-	keepsQuorum := 2*downWithLeader(&f.Fault) < len(h.Meta.Nodes)
-	if !f.TookEffect || !hinders(&f.Fault) || !slices.Contains(f.Nodes, f.LeaderBefore) || !keepsQuorum {
+	if !allowsFailover(h, f) {
 		return 0, 0
 	}
 	struck := leaderStruck(h, &f.Fault)
@@ -45,6 +44,47 @@ func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, t
 		served = min(served, write)
 	}
 	return max(0, elected-struck.To), served - struck.From
+}
+
+// allowsFailover reports whether a fault hindered the leader, and left enough members to elect another one.
+func allowsFailover(h *history.History, f *Fault) bool {
+	keepsQuorum := 2*downWithLeader(&f.Fault) < len(h.Meta.Nodes)
+	return f.TookEffect && hinders(&f.Fault) && slices.Contains(f.Nodes, f.LeaderBefore) && keepsQuorum
+}
+
+// withoutSuccessor returns for how long a fault kept the leader from serving, if nobody took over until it was healed; otherwise 0.
+func (s *Summary) withoutSuccessor(h *history.History, f *Fault) time.Duration {
+	if f.Failover != 0 || len(f.Downtimes) > 0 || len(s.knownLeaders()) == 0 || !allowsFailover(h, f) {
+		return 0
+	}
+	struck := leaderStruck(h, &f.Fault).To
+	absent := min(f.Heal, quorumLoss(h, struck, f.Heal)) - struck
+	// Only statuses show that nobody took over from a frozen leader. Otherwise, the writes must have stalled.
+	if f.Does(history.Freezes) && len(s.Leaders) > 0 || f.AtLeast >= absent*9/10 {
+		return max(0, absent)
+	}
+	return 0
+}
+
+// failoverTrials returns the failover times that claims are about. A fault that was too short for an election has none, but the cluster
+// was without its leader for that long. It counts with its length if all observed failovers were quicker.
+func (s *Summary) failoverTrials(h *history.History) (trials []claims.Recovery) {
+	var slowest time.Duration
+	for _, f := range s.Faults {
+		if f.Failover != 0 {
+			trials = append(trials, claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast})
+			slowest = max(slowest, f.FailoverAtLeast)
+		}
+	}
+	if len(trials) == 0 {
+		return nil
+	}
+	for _, f := range s.Faults {
+		if absent := s.withoutSuccessor(h, &f); absent > slowest {
+			trials = append(trials, claims.Recovery{Fault: "no other leader took over after " + s.Describe(f.Fault), FirstOK: absent})
+		}
+	}
+	return trials
 }
 
 // leaderStruck returns the span in which a fault reached the leader. That may be long before the injection is complete: a process can

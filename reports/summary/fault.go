@@ -167,6 +167,10 @@ func (s *Summary) measureMembers(h *history.History, t *faultTally) {
 				f.FailoverAtLeast, f.Failover = lost-struck, Never
 			}
 		}
+		const electionTempos = 3 // a follower waits for up to two election timeouts, and polls have to see the result
+		if absent := s.withoutSuccessor(h, f); absent > electionTempos*history.Tempo(h.Meta.ElectionTimeout) {
+			f.FailoverAtLeast, f.Failover = absent, Never
+		}
 		f.CatchUp = s.catchUps(h, &f.Fault)
 	}
 }

@@ -69,7 +69,7 @@ func (d Document) Measure(name string) (units.Quantity, bool) {
 	quantity := c.Unit.Quantity(0)
 	value, known := d.Metrics[c.Name()]
 	quantity.Value, quantity.AtLeast = value, slices.Contains(d.LowerBounds, c.Name())
-	if !known && c.To == 0 && !d.Untimed {
+	if !known && !c.Partial() && !d.Untimed {
 		quantity.Value, quantity.AtLeast, known = d.derive(c)
 	}
 	return quantity, known

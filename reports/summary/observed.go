@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -22,7 +23,7 @@ func (s *Summary) Observed() []Scope {
 	all := []Scope{
 		{"watch lag", s.lagParts()}, {"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
 		{"majority", s.majorityParts()}, {"outage", s.outageParts()}, {"silence", s.silenceParts()},
-		{"errors", s.errorParts()}, {"prolonged", firstFew(s.prolongedParts())},
+		{"data loss", s.lossParts()}, {"errors", s.errorParts()}, {"prolonged", firstFew(s.prolongedParts())},
 		{"conflicts", s.conflictParts()}, {"expiry", s.expiry}, {"post-load", s.afterLoadParts()},
 		{"retries", s.retries.parts()}, {"space", s.Space.growth()},
 	}
@@ -77,6 +78,16 @@ func (s *Summary) exitParts() (parts []string) {
 		parts = append(parts, fmt.Sprintf("%s at %s with %s (%s)", x.node, s.Moment(x.At), x.Quote(), Clip(x.Status, 60)))
 	}
 	return parts
+}
+
+// lossParts counts the lost writes that aren't violations, which have their own proof.
+func (s *Summary) lossParts() []string {
+	for _, r := range s.Checks {
+		if r.LostWrites > 0 && r.Verdict != checker.Fail && r.Verdict != checker.Unknown {
+			return []string{"the store lost at least " + plural(r.LostWrites, "acknowledged write")}
+		}
+	}
+	return nil
 }
 
 func (s *Summary) killedParts() (parts []string) {

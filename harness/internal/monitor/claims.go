@@ -27,7 +27,8 @@ type claimWatch struct {
 func newClaimWatch(stated []claims.Claim, timeout time.Duration) *claimWatch {
 	w := &claimWatch{timeout: timeout, next: firstJudged}
 	for _, c := range stated {
-		if c.Metric.PerOp && c.Unit != claims.Ratio { // the phase that a ratio is relative to may still be to come
+		// The phase that a ratio is relative to may still be to come, and a member's share of the load is only measured at the end.
+		if c.Metric.PerOp && c.Unit != claims.Ratio && c.Member == "" {
 			w.claims = append(w.claims, c)
 		}
 	}

@@ -1,0 +1,104 @@
+package claims
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// This file limits a claim to a time window, or to one member.
+
+const memberPrefix = "member="
+
+// memberPattern matches a member in a claim's braces. The names that Whitewater gives need no prefix.
+var memberPattern = regexp.MustCompile(`^(n[0-9]+|` + memberPrefix + `[\w.:-]+)$`)
+
+func (p *parser) member(text string, at int) *Error {
+	wrong := &Error{At: at, Len: len(text), Allowed: "one member, for a metric of operations or resource usage in a single run, such as read.p99{n2}"}
+	switch m := p.claim.Metric; {
+	case p.noWindow:
+		wrong.Problem = "a difference between runs can't be limited to a member"
+	case !m.PerOp && !m.OfMembers:
+		wrong.Problem = m.Name + " is measured for the whole cluster"
+	case p.claim.Member != "":
+		wrong.Problem = "a claim can only name one member"
+	default:
+		p.claim.Member = history.NodeID(strings.TrimPrefix(text, memberPrefix))
+		return nil
+	}
+	return wrong
+}
+
+// Partial reports whether the claim is limited to a time window or to a member.
+func (c Claim) Partial() bool { return c.To > 0 || c.Member != "" }
+
+func (c Claim) window() latency.Window {
+	return latency.Window{From: c.From, To: c.To, Member: c.Member}
+}
+
+// Windows returns the parts of the load that claims are about.
+func Windows(all []Claim) (windows []latency.Window) {
+	for _, c := range all {
+		if c.To > 0 {
+			windows = append(windows, latency.Window{From: c.From, To: c.To})
+		}
+		if c.Member != "" { // a ratio also needs the member's whole load
+			windows = append(windows, c.window(), latency.Window{Member: c.Member})
+		}
+	}
+	return windows
+}
+
+// narrow returns the facts of the claim's time window and member. A member's resource usage per operation is divided by the operations of
+// the whole cluster, because it replicates all of them.
+func (c Claim) narrow(f Facts) Facts {
+	if c.To > 0 && f.Part != nil {
+		f.Recording = f.Part(c.From, c.To)
+	}
+	switch {
+	case c.Member == "":
+	case c.Metric.OfMembers:
+		f.Statuses = slices.DeleteFunc(slices.Clone(f.Statuses), func(s history.Status) bool { return s.Node != c.Member })
+	case f.OfMember == nil:
+		f.Recording = latency.Measure(&history.History{})
+	default:
+		f.Recording, f.Planned = f.OfMember(c.window()), nil
+	}
+	return f
+}
+
+// requireWholeScope keeps a claim from being met by only a part of what it is about. whole is nil while the load runs.
+func (j *Judged) requireWholeScope(whole *latency.Recording) {
+	const slack = 500 * time.Millisecond // a load may end with its last operation
+	switch {
+	case j.Verdict != Met || whole == nil:
+	case j.To > whole.Length+slack:
+		j.inconclusive("the load ended after %s, before the end of the time window", ShowDuration(whole.Length))
+	case j.Member != "" && j.Metric.PerOp && whole.LeftShare() > errorShare:
+		j.inconclusive("%s operations were never sent, and some may have been meant for %s", Thousands(whole.LeftCount()), j.Member)
+	}
+}
+
+// requireAllMembers keeps a claim about resource usage from being met without a member that was up, but never reported any.
+func (j *Judged) requireAllMembers(statuses []history.Status) {
+	if j.Verdict != Met || !j.Metric.OfMembers {
+		return
+	}
+	reported := map[history.NodeID]bool{}
+	for _, s := range statuses {
+		if s.Up && s.Usage != nil {
+			reported[s.Node] = reported[s.Node] || s.Usage.Memory > 0 || s.Usage.CPU > 0 || len(s.Usage.Fsyncs) > 0
+		}
+	}
+	for _, node := range slices.Sorted(maps.Keys(reported)) {
+		if !reported[node] {
+			j.inconclusive("it was not measured on %s", node)
+			return
+		}
+	}
+}
