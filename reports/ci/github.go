@@ -39,7 +39,7 @@ func UntestedRemark(gap string) Remark { return Remark{Title: "not tested", Text
 // untestedRemarks returns a warning for each gap in any of the runs.
 func untestedRemarks(runs []*summary.Summary) (remarks []Remark) {
 	for _, s := range runs {
-		for _, gap := range s.Untested() {
+		for _, gap := range summary.BriefUntested(s) {
 			if remark := UntestedRemark(gap); !slices.Contains(remarks, remark) {
 				remarks = append(remarks, remark)
 			}

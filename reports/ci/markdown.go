@@ -106,7 +106,11 @@ func checkTable(s *summary.Summary) string {
 		if b.Len() == 0 {
 			b.WriteString("| check | result | what was found | checked | time |\n|---|---|---|--:|--:|\n")
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Markdown(r.Checker), words[r.Verdict], escape.Markdown(summary.Clip(s.Found(r), 300)),
+		result := words[r.Verdict]
+		if r.PassedWithExcuse() {
+			result = "~ excused"
+		}
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Markdown(r.Checker), result, escape.Markdown(summary.Clip(s.Found(r), 300)),
 			claims.Thousands(int64(r.Ops)), claims.ShowDuration(r.Took))
 	}
 	if b.Len() > 0 {
@@ -244,7 +248,7 @@ func Untested(gaps []string) string {
 
 func trustLine(s *summary.Summary) string {
 	var b strings.Builder
-	b.WriteString(Untested(s.Untested()))
+	b.WriteString(Untested(summary.BriefUntested(s)))
 	for _, warning := range s.Warnings {
 		b.WriteString("⚠️ " + escape.Markdown(warning) + ".\n\n")
 	}

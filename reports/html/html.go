@@ -121,6 +121,8 @@ func mark(result string) string {
 		return "✓"
 	case "fail", "missed", "no":
 		return "✗"
+	case "excused":
+		return "~"
 	case "skipped":
 		return "–"
 	}

@@ -94,6 +94,9 @@ func newPage(s *summary.Summary, folder string) *page {
 			continue
 		}
 		row := checkRow{Name: r.Checker, Result: summary.VerdictWord(r.Verdict), Why: s.Found(r), Ops: count(r.Ops), Took: claims.ShowDuration(r.Took)}
+		if r.PassedWithExcuse() {
+			row.Result = "excused"
+		}
 		if row.Why != r.Why {
 			row.Details = []string{r.Why}
 		}

@@ -132,7 +132,9 @@ func (b *block) mark(v checker.Verdict) string {
 func (b *block) checks() {
 	var judged []string
 	for _, r := range b.s.Checks {
-		if r.Verdict != checker.Skipped {
+		if r.PassedWithExcuse() {
+			judged = append(judged, b.style.paint("~", yellow)+" "+r.Checker)
+		} else if r.Verdict != checker.Skipped {
 			judged = append(judged, b.mark(r.Verdict)+" "+r.Checker)
 		}
 	}
@@ -235,7 +237,11 @@ func (b *block) warnings() {
 	for _, allowed := range b.s.Allowed {
 		b.row("warning", "%s", b.style.paint("allowed by --allow: "+allowed, yellow))
 	}
-	for _, f := range b.s.Untested() {
+	untested := summary.BriefUntested(b.s)
+	if b.style.Verbose {
+		untested = b.s.Untested()
+	}
+	for _, f := range untested {
 		b.row("untested", "%s", b.style.paint(escape.Terminal(f), yellow))
 	}
 }
