@@ -13,11 +13,8 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/html"
 )
 
-// The bounds of a comparison: runs on a side, and the tolerance in per cent if none is asked for.
-const (
-	comparedRuns     = 100
-	defaultTolerance = "5"
-)
+// comparedRuns is the most runs on a side.
+const comparedRuns = 100
 
 // comparePage is what stands around a comparison.
 type comparePage struct {
@@ -73,10 +70,7 @@ func comparisonOf(query url.Values) (url.Values, error) {
 		}
 	}
 	tolerance := strings.TrimSuffix(strings.TrimSpace(query.Get("tolerance")), "%")
-	if tolerance == "" {
-		tolerance = defaultTolerance
-	}
-	if n, err := strconv.ParseFloat(tolerance, 64); err != nil || !(n >= 0 && n < 100) {
+	if n, err := strconv.ParseFloat(tolerance, 64); tolerance != "" && (err != nil || !(n >= 0 && n < 100)) {
 		return nil, badRequest("tolerance %q: expected a percentage from 0 to 100", tolerance)
 	}
 	return url.Values{"base": query["base"], "new": query["new"], "tolerance": {tolerance}}, nil
@@ -101,12 +95,12 @@ func (s *site) comparePage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	percent, err := strconv.ParseFloat(asked.Get("tolerance"), 64)
-	if err != nil {
-		return err
+	tolerance := float64(compare.UsualTolerance)
+	if percent, err := strconv.ParseFloat(asked.Get("tolerance"), 64); err == nil { // otherwise, it is empty
+		tolerance = percent / 100
 	}
 	var out bytes.Buffer
-	if err := html.WriteComparison(&out, compare.Compare(base, other, percent/100)); err != nil {
+	if err := html.WriteComparison(&out, compare.Compare(base, other, tolerance)); err != nil {
 		return err
 	}
 	shutIn(w.Header())

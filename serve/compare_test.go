@@ -17,7 +17,7 @@ func TestCompare(t *testing.T) {
 		query.Add([]string{"base", "new"}[i%2], "calm/"+run.ID())
 	}
 	w := s.get("/compare?"+query.Encode(), http.StatusOK)
-	s.has(w, `src="/compare/page?base=`, `value="5"`, "Swap sides")
+	s.has(w, `src="/compare/page?base=`, `value="" placeholder="auto"`, "Swap sides")
 	for _, ref := range append(query["base"], query["new"]...) {
 		s.has(w, `href="/runs/`+ref+`/"`)
 	}

@@ -26,9 +26,10 @@ func compareCommand(a *app) *cobra.Command {
 			"A side can also be FIELD=VALUE: all runs in --store whose scenario has that setting. Join several settings with commas.\n" +
 			"This compares along an axis of a matrix. `whitewater ls` shows the settings in which runs differ.\n\n" +
 			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). The result is undecided\n"+
-				"(exit 4) if the runs are too noisy to rule out a gross regression, or one beyond an explicit --tolerance.\n\n", compare.LeastRuns) +
+				"(exit 4) if the runs are too noisy to rule out a gross regression, or one beyond a --tolerance up to the default.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
-			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n\n" +
+			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n" +
+			"No claim is met by a build that fails more requests, unless a claim about error_rate allows that.\n\n" +
 			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have caused the\n" +
 			"difference.\n\n" +
 			"Runs of bench --simulate are compared by their counted work, on any machine, and the result names the functions that differ.",
@@ -135,7 +136,7 @@ func comparison(root string, base, fresh []string, tolerance float64) (*compare.
 }
 
 func toleranceFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5% in measurements, and 1% or 3% in counted work")
+	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5%, 15% without interleaving, 1% or 3% for counted work")
 }
 
 func toleranceOf(cmd *cobra.Command, text string) (float64, error) {

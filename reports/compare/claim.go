@@ -18,15 +18,18 @@ type Judged struct {
 	From, To float64 // medians of the two sides, in the unit of a Row; NaN if there are none
 	Change   float64 // as a share, with its 95 % interval
 	Lo, Hi   float64
-	Why      string // of one that is inconclusive
+	Why      string // of one that is inconclusive, or missed because of errors
 }
 
 // Judge judges claims on the difference: met if the whole interval of the change is on the right side, missed if the
 // whole of it is on the wrong one. They then decide the comparison, in place of its tolerance; a violation that was not
-// there before still does.
+// there before still does. No claim is met by a build that fails more requests, unless one of them sets a limit for that.
 func (c *Comparison) Judge(all []claims.Claim) {
 	for _, claim := range all {
 		j := c.judge(claim)
+		if j.Verdict == claims.Met && !limitsErrors(all, claim) {
+			c.accountForErrors(&j)
+		}
 		c.Claims = append(c.Claims, j)
 		c.explainRow(j)
 	}
@@ -58,7 +61,7 @@ func (c *Comparison) judge(claim claims.Claim) Judged {
 	switch {
 	case len(base) == 0 || len(other) == 0:
 		j.Why = "it was not measured on both sides"
-		if slices.ContainsFunc(slices.Concat(c.Base, c.New), func(r Run) bool { return r.Document.Metrics == nil }) && !c.Counted() {
+		if slices.ContainsFunc(slices.Concat(c.Base, c.New), hasFewerMetrics) && !c.Counted() {
 			j.Why += "; runs and baselines of older releases have fewer metrics, and after faults only the latencies of {quiet}"
 		}
 		return j
@@ -123,9 +126,18 @@ func (c *Comparison) concludeClaims() {
 		switch {
 		case j.Verdict == claims.Missed && c.Exit != summary.ExitClaim:
 			c.Exit, c.Reason = summary.ExitClaim, fmt.Sprintf("claim missed: %s, measured %s (%s)", j.Expr, percent(j.Change), j.ShowInterval())
+			if j.Why != "" {
+				c.Reason += ", but " + j.Why
+			}
 		case j.Verdict == claims.Inconclusive && c.Exit == summary.ExitPass:
 			c.Exit, c.Reason = summary.ExitUnknown, fmt.Sprintf("claim inconclusive: %s, %s", j.Expr, j.Why)
 		}
+	}
+	unclaimed := slices.DeleteFunc(c.named("worse"), func(row string) bool {
+		return slices.ContainsFunc(c.Claims, func(j Judged) bool { return row == j.Name() || row == j.Op+" "+j.Metric.Name })
+	})
+	if c.Exit == summary.ExitPass && len(unclaimed) > 0 {
+		c.Reason += "; worse, but without a claim: " + list(unclaimed)
 	}
 }
 

@@ -17,10 +17,16 @@ import (
 // four, even the most extreme order comes by chance in 3 of 100 cases, and is undone by a single run out of place.
 const LeastRuns = 6
 
-// UsualTolerance stands for 5 % in rates and latencies, and for the tolerance that each kind of counted work has.
+// UsualTolerance stands for 5 % in rates and latencies, or 15 % if one side ran entirely before the other. Each kind of counted work has
+// its own.
 const UsualTolerance = -1
 
-const defaultTolerance = .05
+const (
+	defaultTolerance = .05
+	// driftTolerance is the default for a stored baseline. Even an idle machine's speed drifts by 10 % within minutes. All runs of a side
+	// share that error, so their number does nothing to reduce it.
+	driftTolerance = .15
+)
 
 // Comparison is what the comparison of two sets of runs came to.
 type Comparison struct {
@@ -36,6 +42,8 @@ type Comparison struct {
 	Explanations []Explanation
 
 	usual    bool     // see UsualTolerance
+	strict   bool     // the user has set a tolerance that is no looser than the default, so the runs must rule out any larger change
+	missing  []string // deciding metrics that all base runs have, and no new run
 	releases string   // how those of Go differ, for counted work; "" = they don't
 	machines string   // how those of the two sides differ; "" = they don't
 	allowed  []string // see Allow
@@ -63,6 +71,7 @@ type Row struct {
 	doubt      string       // why it is undecided although the figures are clear
 	suspect    bool         // its estimate is beyond the tolerance
 	noisy      bool         // it only passes because the runs rule out a gross regression; see Comparison.resolution
+	unbounded  bool         // too few runs have it, and those don't rule out a gross regression
 	sparse     bool         // it doesn't decide, because each run has too few samples for it
 	negligible bool         // it only passes because its values are so small
 }
@@ -79,10 +88,10 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 		}
 		c.Warnings = append(c.Warnings, c.workWarnings()...)
 		c.compareWork()
+		c.compareErrorsOfWork()
 	} else {
-		if c.machines = otherMachines(base, other); c.usual {
-			c.Tolerance = defaultTolerance
-		}
+		c.machines = otherMachines(base, other)
+		c.chooseTolerance()
 		c.Warnings = append(c.Warnings, timeWarnings(base, other)...)
 		c.compareTimes()
 	}
@@ -96,10 +105,23 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 	return c
 }
 
+func (c *Comparison) chooseTolerance() {
+	byDefault := defaultTolerance
+	if apart(c.Base, c.New) {
+		byDefault = driftTolerance
+	}
+	c.strict = !c.usual && c.Tolerance <= byDefault
+	if c.usual {
+		c.Tolerance = byDefault
+	}
+}
+
 func (c *Comparison) conclude() {
 	worse, undecided := c.named("worse"), c.named("undecided")
-	if !c.usual { // the user's tolerance is about every metric
-		undecided = append(undecided, c.named("too few runs")...)
+	for _, r := range c.Rows {
+		if r.Verdict == "too few runs" && !r.OfMembers && (c.strict || r.unbounded) {
+			undecided = append(undecided, r.Metric)
+		}
 	}
 	defer c.concludeOutcomes()
 	if len(c.Claims) > 0 && !c.broken() {
@@ -123,6 +145,8 @@ func (c *Comparison) conclude() {
 	case len(undecided) > 0:
 		c.Exit = summary.ExitUnknown
 		c.Reason = fmt.Sprintf("undecided: %s may be worse by more than %.3g %%: more runs would narrow the intervals", list(undecided), 100*c.Tolerance)
+	case len(c.missing) > 0:
+		c.Exit, c.Reason = summary.ExitUnknown, "undecided: only the base has figures for "+list(c.missing)
 	default:
 		c.Exit, c.Reason = summary.ExitPass, c.passReason()
 	}
@@ -153,7 +177,7 @@ func (c *Comparison) Allow(outcomes []string) {
 // open lists the claims, or else the metrics, that are neither good nor bad.
 func (c *Comparison) open() string {
 	if len(c.Claims) == 0 {
-		return list(slices.Concat(c.named("undecided"), c.named("too few runs")))
+		return list(slices.Concat(c.named("undecided"), c.named("too few runs"), c.missing))
 	}
 	open := c.outcomes("undecided")
 	for _, j := range c.Claims {

@@ -41,7 +41,7 @@ func WriteJUnit(w io.Writer, c *Comparison) error {
 		case claims.Met:
 			add("compare.claims", j.Expr, nil, nil)
 		case claims.Missed:
-			add("compare.claims", j.Expr, reason("claim", "measured "+j.ShowChange(), j.ShowInterval(), c.where(j.Metric.Name)), nil)
+			add("compare.claims", j.Expr, reason("claim", "measured "+j.ShowChange(), j.ShowInterval(), j.Why, c.where(j.Metric.Name)), nil)
 		default:
 			add("compare.claims", j.Expr, nil, reason("unknown", j.Why))
 		}

@@ -13,11 +13,11 @@ import (
 
 // This file compares what real runs have measured.
 
-// A few runs can rarely rule out a change of 5 %. Unless the user has set a tolerance, a metric without a significant regression passes if
+// A few runs can rarely rule out a change of 5 %. Unless the comparison is strict, a metric without a significant regression passes if
 // the runs rule out that it has become worse by these factors.
 const (
 	steadyResolution = 1.3 // rates and median latencies
-	noisyResolution  = 1.8 // tail latencies, errors, and times after faults
+	noisyResolution  = 1.8 // mean and tail latencies, errors, and times after faults
 )
 
 // evidentLevel is the p-value below which a change beyond the tolerance is never put down to noise.
@@ -33,10 +33,15 @@ func (c *Comparison) compareTimes() {
 			if m.decides() && len(row.Base)+len(row.New) > 0 {
 				c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
 			}
+			ofEvents := m.WholeRun && m.Timeless && !m.Gap // a build may need no failover or catch-up, and its recovery time shows if that hurts
+			if m.decides() && !ofEvents && len(row.Base) == len(c.Base) && !slices.ContainsFunc(c.New, hasFewerMetrics) {
+				c.missing = append(c.missing, m.name)
+			}
 			continue
 		}
 		c.discountSampling(&row, m)
 		if min(len(row.Base), len(row.New)) < LeastRuns {
+			row.unbounded = row.Verdict == "worse" || row.Verdict == "undecided"
 			row.Verdict = "too few runs"
 		}
 		c.question(&row, m)
@@ -95,10 +100,14 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 		f := run.Document.Fidelity
 		return run.Document.Loop != "open" || f.Offered == 0 || f.Achieved < (1-min(c.Tolerance, .02))*f.Offered
 	}
+	tail := m.Quantile
+	if m.Name == "mean" { // the slowest operations dominate its variation
+		tail = .99
+	}
 	switch most := max(samples(c.Base), samples(c.New)); {
 	case m.Unit == claims.Rate && !slices.ContainsFunc(c.New, fellBehind):
 		r.Verdict, r.noisy = "same", false
-	case m.Quantile > .5 && most > 0 && most*(1-m.Quantile) < latency.LeastBeyond:
+	case tail > .5 && most > 0 && most*(1-tail) < latency.LeastBeyond:
 		r.OfMembers, r.sparse = true, true
 		c.Warnings = append(c.Warnings, m.name+" has too few samples in each run to decide; use longer runs")
 	}
@@ -114,9 +123,9 @@ func atLeast(values []float64, floor float64) (raised []float64) {
 // resolution returns the factor that the runs have to rule out if they can't rule out the tolerance.
 func (c *Comparison) resolution(m metric) float64 {
 	switch {
-	case !c.usual:
+	case c.strict:
 		return 0
-	case m.isSpeed() && m.Quantile <= .5:
+	case m.isSpeed() && (m.Unit == claims.Rate || m.Quantile == .5):
 		return steadyResolution
 	}
 	return noisyResolution

@@ -27,6 +27,7 @@ func TestErrorsAndRecoveryDecide(t *testing.T) {
 		{"recovery.max", []float64{.01}, []float64{.05}, summary.ExitPass},
 		{"recovery.max", []float64{.01}, []float64{1}, summary.ExitClaim},
 		{"recovery.max", []float64{2}, []float64{1, 9}, summary.ExitUnknown},
+		{"watch.lag.p99", []float64{.01, .011}, []float64{1, 1.1}, summary.ExitClaim},
 		{"all.error_rate", []float64{0}, []float64{.02, .03}, summary.ExitClaim},
 		{"all.error_rate", []float64{0}, []float64{0, .0005}, summary.ExitPass},
 	} {
@@ -107,9 +108,61 @@ func TestAMetricOfFewRunsIsNotPassedSilently(t *testing.T) {
 	for i := range other[1:] {
 		other[i].Document.Metrics = nil
 	}
-	for tolerance, exit := range map[float64]int{compare.UsualTolerance: summary.ExitPass, .2: summary.ExitUnknown} {
-		if c := compare.Compare(base, other, tolerance); c.Exit != exit || !strings.Contains(c.Reason, "failover.max") {
-			t.Errorf("tolerance %v: exit code %d, %s", tolerance, c.Exit, c.Reason)
+	for took, exit := range map[float64]int{2: summary.ExitPass, 9: summary.ExitUnknown} {
+		other[len(other)-1].Document.Metrics["failover.max"] = took
+		for _, tolerance := range []float64{compare.UsualTolerance, .2} {
+			if c := compare.Compare(base, other, tolerance); c.Exit != exit || !strings.Contains(c.Reason, "failover.max") {
+				t.Errorf("%v s, tolerance %v: exit code %d, %s", took, tolerance, c.Exit, c.Reason)
+			}
 		}
+	}
+}
+
+func TestAMetricThatVanishesPreventsAPass(t *testing.T) {
+	c := judged(t, withMetric(1, "watch.lag.p99", .01), withMetric(1001, "leader_changes", 0))
+	if c.Exit != summary.ExitUnknown || !strings.Contains(c.Reason, "watch.lag.p99") {
+		t.Errorf("exit code %d, %s", c.Exit, c.Reason)
+	}
+}
+
+func TestTheMeanDecides(t *testing.T) {
+	base, other := quick(1, 6, 1), quick(1001, 6, 1)
+	for mean, runs := range map[float64][]compare.Run{2: base, 4: other} {
+		for _, run := range runs {
+			set := run.Document.Latency["read"]
+			set.Mean = mean
+			run.Document.Latency["read"] = set
+		}
+	}
+	if c := judged(t, base, other); c.Reason != "worse: read mean" {
+		t.Error(c.Reason)
+	}
+	if c := judged(t, base, other, "read.p50 < +25%"); c.Exit != summary.ExitPass || !strings.HasSuffix(c.Reason, "without a claim: read mean") {
+		t.Errorf("with a claim: exit code %d, %s", c.Exit, c.Reason)
+	}
+}
+
+func TestTheScenariosClaimsChooseMetrics(t *testing.T) {
+	for name, limit := range map[string]string{"members.heap.max": "9GB", "read.p90{faulty}": "9s"} {
+		base, other := withMetric(1, name, 1), withMetric(1001, name, 2)
+		if c := judged(t, base, other); c.Exit != summary.ExitPass {
+			t.Errorf("%s without a claim: %s", name, c.Reason)
+		}
+		for i := range other {
+			other[i].Document.Claims = []summary.ClaimLine{{Expr: name + " < " + limit}}
+		}
+		if c := judged(t, base, other); c.Reason != "worse: "+name {
+			t.Errorf("%s: %s", name, c.Reason)
+		}
+	}
+}
+
+func TestAClaimCanAllowMoreErrors(t *testing.T) {
+	base, other := withMetric(1, "all.error_rate", .1), withMetric(1001, "all.error_rate", .15)
+	if c := judged(t, base, other, "read.p50 < +25%"); c.Exit != summary.ExitClaim || !strings.Contains(c.Reason, "the error rate rose") {
+		t.Errorf("exit code %d, %s", c.Exit, c.Reason)
+	}
+	if c := judged(t, base, other, "read.p50 < +25%", "error_rate < +80%"); c.Exit != summary.ExitPass {
+		t.Errorf("with a limit for errors: exit code %d, %s", c.Exit, c.Reason)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // metric is something that runs are compared by.
@@ -16,6 +17,8 @@ type metric struct {
 	claims.Metric
 	name  string
 	value func(Run) (units.Quantity, bool)
+	// claimed says that the runs' own scenario has a claim about it.
+	claimed bool
 }
 
 // rowUnit returns the unit of a metric's row, and the factor that converts a quantity to it.
@@ -59,9 +62,10 @@ func (m metric) mostlyLowerBounds(runs []Run) bool {
 func (m metric) isSpeed() bool { return m.PerOp && m.Unit != claims.Share }
 
 // decides reports whether the metric counts without a claim about it.
-func (m metric) decides() bool { return m.isSpeed() || m.Negligible > 0 }
+func (m metric) decides() bool { return m.isSpeed() || m.Negligible > 0 || m.claimed }
 
-// metricsOf returns those that get a row: p50, p99, and the rate of each operation, the error rate, and those of the whole cluster.
+// metricsOf returns those that get a row: p50, p99, the mean, and the rate of each operation, the error rate, those of the whole cluster,
+// and those that the scenario's claims are about.
 func metricsOf(base, other []Run) (all []metric) {
 	ops := map[string]bool{}
 	for _, r := range slices.Concat(base, other) {
@@ -71,16 +75,38 @@ func metricsOf(base, other []Run) (all []metric) {
 	}
 	for _, op := range slices.Sorted(maps.Keys(ops)) {
 		worked := !slices.ContainsFunc(base, func(r Run) bool { return r.Document.Ops[op].OK == 0 })
-		for _, statistic := range []string{"p50", "p99", "rate"} {
+		for _, statistic := range []string{"p50", "p99", "mean", "rate"} {
 			all = append(all, typicalMetric(op, statistic, worked))
 		}
 	}
 	for _, c := range claims.Subjects(nil) {
 		m := c.Metric
 		ofCluster := !m.PerOp && !m.Counted && (m.OfMembers || strings.HasSuffix(m.Name, ".max") || m.Unit == claims.Number)
-		if ofCluster || c.Op == latency.All && m.Negligible > 0 {
+		if ofCluster || m.Negligible > 0 && (!m.PerOp || c.Op == latency.All) {
 			all = append(all, claimedMetric(c))
 		}
+	}
+	if len(other) == 0 {
+		return all
+	}
+	return withClaimed(all, other[0].Document)
+}
+
+// withClaimed lets the metrics decide that a run's scenario has claims about. It leaves out counts and longest times, which rest on single
+// events, and shares, for which the error rate stands.
+func withClaimed(all []metric, d summary.Document) []metric {
+	for _, name := range d.ClaimedMetrics() {
+		c, _ := claims.ParseName(name) // the names are canonical
+		longest := c.Unit == claims.Duration && strings.HasSuffix(c.Metric.Name, "max")
+		if longest || c.Unit == claims.Number || c.Unit == claims.Share {
+			continue
+		}
+		typical := !c.Partial() && (c.Phase == latency.Quiet || d.FaultCount() == 0)
+		at := slices.IndexFunc(all, func(m metric) bool { return m.name == name || typical && m.name == c.Op+" "+c.Metric.Name })
+		if at < 0 {
+			at, all = len(all), append(all, claimedMetric(c))
+		}
+		all[at].claimed = true
 	}
 	return all
 }
@@ -89,10 +115,13 @@ func metricsOf(base, other []Run) (all []metric) {
 // base, never succeeding counts as a rate of 0.
 func typicalMetric(op, statistic string, worked bool) metric {
 	c, _ := claims.ParseName(statistic) // the callers' are valid
-	return metric{c.Metric, op + " " + statistic, func(r Run) (units.Quantity, bool) {
+	return metric{Metric: c.Metric, name: op + " " + statistic, value: func(r Run) (units.Quantity, bool) {
 		set := r.Document.Latency[op]
 		if statistic == "rate" {
 			return c.Unit.Quantity(set.PerSecond), set.PerSecond > 0 || worked && neverSucceeds(r.Document.Ops[op])
+		}
+		if statistic == "mean" { // a few unanswered operations are left to the error rate
+			return units.Quantity{Unit: units.Time, Value: set.Mean / 1000, AtLeast: lowerBound(set, "p99")}, set.PerSecond > 0 && set.Mean > 0
 		}
 		milliseconds := set.P50
 		if statistic == "p99" {
@@ -105,9 +134,9 @@ func typicalMetric(op, statistic string, worked bool) metric {
 
 // claimedMetric is what a claim is about. A latency that a run hasn't stored is read from its histogram log.
 func claimedMetric(c claims.Claim) metric {
-	return metric{c.Metric, c.Name(), func(r Run) (units.Quantity, bool) {
+	return metric{Metric: c.Metric, name: c.Name(), value: func(r Run) (units.Quantity, bool) {
 		quantity, known := r.Document.Measure(c.Name())
-		if known || !c.Metric.PerOp || c.Metric.Unit != claims.Duration {
+		if known || c.Partial() || !c.Metric.PerOp || c.Metric.Unit != claims.Duration {
 			return quantity, known
 		}
 		h := r.Histogram(c.Op, c.Phase)

@@ -45,10 +45,10 @@ func TestAnOperationThatNeverSucceeds(t *testing.T) {
 	if c.Exit != summary.ExitClaim || c.Reason != "worse: cas rate, all.error_rate" {
 		t.Errorf("exit code %d: %s", c.Exit, c.Reason)
 	}
-	if c.Judge(difference(t, "read.p50{quiet} < +90%")); c.Exit != summary.ExitUnknown || !strings.HasPrefix(c.Reason, "cas fails") {
+	if c.Judge(difference(t, "read.p50{quiet} < +90%")); c.Exit != summary.ExitClaim || !strings.Contains(c.Reason, "the error rate rose") {
 		t.Errorf("with a claim about reads, exit code %d: %s", c.Exit, c.Reason)
 	}
-	if text := c.Text(false, 80); !strings.HasPrefix(text, "UNKNOWN") || strings.Count(text, "\n") > 30 || regexp.MustCompile(`.{101}`).MatchString(text) {
+	if text := c.Text(false, 80); !strings.HasPrefix(text, "CLAIM MISSED") || strings.Count(text, "\n") > 30 || regexp.MustCompile(`.{101}`).MatchString(text) {
 		t.Errorf("the result doesn't fit on a screen:\n%s", text)
 	}
 }

@@ -249,6 +249,9 @@ func RunWarnings(runs []Run) (all []string) {
 	return all
 }
 
+// hasFewerMetrics reports whether a run is from release 0.4.0 or earlier.
+func hasFewerMetrics(r Run) bool { return r.Document.Metrics == nil }
+
 // hadOwnQueues reports whether each client of an open loop owned every n-th operation; see history.Meta.MostClients.
 func hadOwnQueues(r Run) bool {
 	return r.Document.Loop == "open" && (r.Document.Load == nil || r.Document.Load.MostClients == 0)
