@@ -140,3 +140,24 @@ func TestTheBaseDoesWithoutWhatIsNew(t *testing.T) {
 		t.Errorf("got the load %v %v", load.Workloads, load.Mix)
 	}
 }
+
+func TestAnIgnoredBuildIsNotComparedWithItself(t *testing.T) {
+	tier.Slow(t, "it calls Git many times")
+	const setup = `mkdir dist; echo dist >.gitignore; echo 1 >dist/%[1]s; echo 1 >server.ts
+printf '%%s\n' 'version: 1' 'command: [node, "{here}/dist/%[1]s", "{address}"]' 'api: redis' >target.yaml
+config; branch; echo 2 >%[2]s`
+	for _, test := range []struct {
+		ignored, changed string
+		refused          bool
+	}{{"server.js", "server.ts", true}, {"server.js", "store.conf", false}, {"key.pem", "server.ts", false}} {
+		t.Run(test.ignored+" "+test.changed, func(t *testing.T) {
+			pair, err := Find(t.Context(), &runner.Runner{Root: "runs"}, enter(t, fmt.Sprintf(setup, test.ignored, test.changed)), "main")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := pair.checkDifferent(t.Context()); (err != nil) != test.refused {
+				t.Errorf("got %v", err)
+			}
+		})
+	}
+}

@@ -41,6 +41,9 @@ func (p *Pair) build(ctx context.Context, s *scenarios.Scenario, store *target.S
 // checkDifferent refuses two sides that can't differ because they start one program, and warns of two that happen to be
 // the same build.
 func (p *Pair) checkDifferent(ctx context.Context) error {
+	if err := p.checkIgnoredBuild(); err != nil {
+		return err
+	}
 	old, now := p.old.store, p.now.store
 	sameSetup := p.sameSetup()
 	if now != nil && !p.runner.Simulated && old.Command[0] == now.Command[0] && !strings.Contains(now.Command[0], "{here}") {
