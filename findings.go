@@ -44,7 +44,8 @@ func (c Config) testDirectory(t *testing.T) (result *reports.Summary) {
 		one := c
 		one.Scenario = file
 		var sum *reports.Summary
-		passed := t.Run(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), func(t *testing.T) { sum = Test(t, one) })
+		name, _ := filepath.Rel(c.Scenario, file) // it is below that directory
+		passed := t.Run(strings.TrimSuffix(filepath.ToSlash(name), filepath.Ext(name)), func(t *testing.T) { sum = Test(t, one) })
 		if !failed && sum != nil {
 			result, failed = sum, !passed
 		}
@@ -56,6 +57,9 @@ func (c Config) testDirectory(t *testing.T) (result *reports.Summary) {
 func (c Config) testFinding(t *testing.T, written *scenarios.Scenario) *reports.Summary {
 	t.Helper()
 	test := &regression.Test{Name: c.Scenario, Simulated: written.Finding.Simulated}
+	if err := regression.CheckCheckout(written, c.Scenario); err != nil && c.Target == "" {
+		t.Fatalf("whitewater: %v", err)
+	}
 	c.Simulate = 0
 	if test.Simulated {
 		c.Simulate = 1

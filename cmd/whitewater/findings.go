@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // findingFiles returns the files of the findings that an argument of run names: itself, or those in its directory. It returns none for an
@@ -20,7 +21,7 @@ func (r *running) findingFiles(name string) ([]string, error) {
 	if err == nil && info.IsDir() && !runner.BuiltIn(name) {
 		files, others, err := regression.Files(name)
 		if len(others) > 0 {
-			r.note("these files weren't run, because they lack the finding field: " + strings.Join(others, ", "))
+			r.note("these files weren't run, because they lack the finding field: " + strings.Join(spelling.FirstFew(others, 10, "and %d more"), ", "))
 		}
 		return files, usage(err)
 	}
@@ -35,6 +36,7 @@ func (r *running) findingFiles(name string) ([]string, error) {
 func (a *app) runFindings(ctx context.Context, r *running, rep *repeating, flags *overrides, files []string) error {
 	suite := &regression.Suite{}
 	chosen := rep.cmd.Flags().Changed(simulateFlag)
+	buildNamed := slices.ContainsFunc([]string{"target", "binary", "etcd"}, rep.cmd.Flags().Changed)
 	for _, file := range files {
 		written, err := r.Load(file)
 		if err != nil {
@@ -42,6 +44,9 @@ func (a *app) runFindings(ctx context.Context, r *running, rep *repeating, flags
 		}
 		if !written.IsFinding() {
 			return usagef("%s: finding: needs finding.symptoms, such as [\"data: lost-write\"]", file)
+		}
+		if err := regression.CheckCheckout(written, file); err != nil && !buildNamed {
+			return usage(err)
 		}
 		if !chosen {
 			r.Simulated = written.Finding.Simulated

@@ -42,3 +42,14 @@ func TestOvertimeLeavesTheDefaultStorm(t *testing.T) {
 		t.Errorf("got %+v, %v", checked, err)
 	}
 }
+
+func TestOnlyASmallFindingGetsOvertime(t *testing.T) {
+	for duration, want := range map[time.Duration]time.Duration{time.Second: findingOvertime, time.Minute: 0} {
+		s := scenarios.Default()
+		s.Load.Rate, s.Load.Duration, s.Finding.Symptoms = 10, duration, []string{"crash: *"}
+		(&Runner{}).allowOvertime(&Request{Name: "finding.yaml"}, s, s)
+		if s.Faults.Overtime != want {
+			t.Errorf("a load of %s gets %s, want %s", duration, s.Faults.Overtime, want)
+		}
+	}
+}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/source/gomod"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -78,6 +78,37 @@ func Locate(s *scenarios.Scenario, file string) {
 	}
 }
 
+// CheckCheckout returns an error if a finding would test another checkout than the one that has its file. That happens if it was saved outside
+// the store's repository, and so has absolute paths. written is the scenario in the file, after Locate.
+func CheckCheckout(written *scenarios.Scenario, file string) error {
+	own, inRepository := searchUpward(filepath.Dir(file), ".git")
+	if !inRepository {
+		return nil
+	}
+	for _, path := range pathsOf(written) {
+		other, found := searchUpward(*path, ".git")
+		if !filepath.IsAbs(*path) || !found {
+			continue
+		}
+		relative, _ := filepath.Rel(other, *path) // it is below that directory
+		if isCopy(filepath.Join(own, relative), *path) {
+			return fmt.Errorf("%s would test %s, although its own repository has %s; put that path in the file, or choose the build with --target or --binary",
+				file, *path, "./"+filepath.ToSlash(relative))
+		}
+	}
+	return nil
+}
+
+// isCopy reports whether two paths are different files, or different directories of the same Go module.
+func isCopy(path, original string) bool {
+	info, err := os.Stat(path)
+	originalInfo, originalErr := os.Stat(original)
+	if err != nil || originalErr != nil || os.SameFile(info, originalInfo) {
+		return false
+	}
+	return !info.IsDir() || gomod.Path(path) != "" && gomod.Path(path) == gomod.Path(original)
+}
+
 // searchUpward returns the first of a directory and those above it that contains a path.
 func searchUpward(dir, path string) (string, bool) {
 	dir, err := filepath.Abs(dir)
@@ -96,34 +127,4 @@ func searchUpward(dir, path string) (string, bool) {
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
-}
-
-var findingField = regexp.MustCompile(`(?m)^["']?finding["']?[ \t]*:`)
-
-// Files returns the files of findings in a directory, and its other YAML files. It is an error if there is no finding.
-func Files(dir string) (findings, others []string, err error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, entry := range entries {
-		extension, path := strings.ToLower(filepath.Ext(entry.Name())), filepath.Join(dir, entry.Name())
-		if extension != ".yaml" && extension != ".yml" || strings.HasPrefix(entry.Name(), ".") {
-			continue
-		}
-		_, text, err := scenarios.Source(path)
-		if err != nil {
-			return nil, nil, err
-		}
-		s, _ := scenarios.Parse(path, text, scenarios.Names{}) // the caller reports what is wrong with a finding
-		if s != nil && s.IsFinding() || findingField.Match(text) {
-			findings = append(findings, path)
-		} else {
-			others = append(others, path)
-		}
-	}
-	if len(findings) == 0 {
-		return nil, nil, fmt.Errorf("%s has no findings: expected .yaml files with the finding field, as hunt and shrink write them", dir)
-	}
-	return findings, others, nil
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -56,5 +57,33 @@ func TestFilesOfADirectory(t *testing.T) {
 	findings, others, err := Files(dir)
 	if err != nil || len(findings) != 3 || len(others) != 1 {
 		t.Errorf("got %q, %q, and %v", findings, others, err)
+	}
+}
+
+func TestFilesOfSubdirectories(t *testing.T) {
+	dir, text := t.TempDir(), Encode(testOf(6, 6).Scenario)
+	for _, name := range []string{"storage/wal/bug.yaml", ".old/bug.yaml", "runs/1/finding.yaml", "runs/1/verdict.json"} {
+		create(t, filepath.Join(dir, name), text)
+	}
+	if err := os.Symlink(dir, filepath.Join(dir, "storage", "loop")); err != nil {
+		t.Fatal(err)
+	}
+	findings, _, err := Files(dir)
+	if err != nil || !slices.Equal(findings, []string{filepath.Join(dir, "storage", "wal", "bug.yaml")}) {
+		t.Errorf("got %q and %v", findings, err)
+	}
+}
+
+func TestAFindingDoesNotTestAnotherCheckout(t *testing.T) {
+	first, second, unrelated := t.TempDir(), t.TempDir(), t.TempDir()
+	s := testOf(6, 6).Scenario
+	s.Target.Name = filepath.Join(first, "target.yaml")
+	create(t, s.Target.Name, nil)
+	create(t, filepath.Join(second, "target.yaml"), nil)
+	for _, top := range []string{first, second, unrelated} {
+		create(t, filepath.Join(top, ".git", "HEAD"), nil)
+		if err := CheckCheckout(s, filepath.Join(top, "findings", "bug.yaml")); (err != nil) != (top == second) {
+			t.Errorf("in %s: %v", top, err)
+		}
 	}
 }

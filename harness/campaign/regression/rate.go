@@ -26,6 +26,20 @@ func ChanceOfMissing(rate blame.Count, seeds int) float64 {
 	return blame.Count{Shown: rate.Shown - 1, Runs: rate.Runs - 1}.ChanceOfMissing(seeds)
 }
 
+// chanceOfHiding returns the probability that a bug that is still there leaves at least so many passes among some runs. The other runs had
+// no verdict, so each of them may have had the bug. It sums the beta-binomial distribution, with the prior of ChanceOfMissing.
+func chanceOfHiding(rate blame.Count, passes, unjudged int) float64 {
+	runs := passes + unjudged
+	alpha, beta := rate.Shown, max(0, rate.Runs-rate.Shown)+1
+	term := ChanceOfMissing(rate, runs)
+	chance := term
+	for failures := range unjudged {
+		term *= float64(runs-failures) / float64(failures+1) * float64(alpha+failures) / float64(beta+runs-failures-1)
+		chance += term
+	}
+	return min(1, chance)
+}
+
 // SeedsNeeded returns how many seeds a test tries if none of them fails.
 func SeedsNeeded(rate blame.Count) (seeds int) {
 	for seeds = 1; seeds < maxSeeds; seeds++ {

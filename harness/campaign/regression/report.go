@@ -33,6 +33,8 @@ func (t *Test) Reason() string {
 		return "every run has another violation, so it isn't known whether this one is fixed"
 	case t.Rate.Runs == 0:
 		return "no run reached a verdict on it"
+	case t.oftenUnjudged():
+		return fmt.Sprintf("%s didn't reproduce it, but %d more had no verdict, so a fix isn't confirmed", seeds, t.unjudged)
 	case t.Scenario.Finding.Simulated != t.Simulated:
 		return fmt.Sprintf("%s didn't reproduce it, but its failure rate was measured in %s time, so a fix isn't confirmed", seeds, timeOf(!t.Simulated))
 	case recorded.Runs == 0:
@@ -68,8 +70,8 @@ func (t *Test) details() (rows [][]string) {
 		}
 		add("other", r, fmt.Sprintf("%s, in %s: %s", title, verdict.Count(t.others, "seed"), r.Reason()))
 	}
-	if t.withoutVerdict != nil && t.Status() == Undecided {
-		add("unknown", t.withoutVerdict, t.whyUnjudged)
+	if t.withoutVerdict != nil && t.Exit() != reports.ExitViolation {
+		add("unknown", t.withoutVerdict, fmt.Sprintf("%s may have hidden the bug: %s", verdict.Count(t.unjudged, "seed"), t.whyUnjudged))
 	}
 	return rows
 }
@@ -102,6 +104,7 @@ type testDocument struct {
 	Seeds    int     `json:"seeds"`    // that had a verdict on the bug
 	Failures int     `json:"failures"` // of those
 	Others   int     `json:"other_violations"`
+	Unjudged int     `json:"seeds_without_verdict"`
 	Chance   float64 `json:"chance"`           // of having missed the bug
 	Report   string  `json:"report,omitempty"` // of a run with a violation
 }
@@ -111,7 +114,7 @@ func (s *Suite) outcome() campaign.Outcome {
 	var texts []string
 	markdown := fmt.Sprintf("### %s %s\n\n| test | finding | status | reason |\n|---|---|---|---|\n", campaign.Mark(doc.ExitCode), s.tally())
 	for _, t := range s.Tests {
-		entry := testDocument{t.Name, t.Title(), t.Status(), t.Reason(), t.Rate.Runs, t.Rate.Shown, t.others, t.Chance(), ""}
+		entry := testDocument{t.Name, t.Title(), t.Status(), t.Reason(), t.Rate.Runs, t.Rate.Shown, t.others, t.unjudged, t.Chance(), ""}
 		if t.Exit() == reports.ExitViolation {
 			entry.Report = t.Summary().Report
 		}

@@ -30,6 +30,7 @@ type Test struct {
 	unjudged int         // runs without a verdict
 	others   int         // runs that only have other violations
 
+	startFailed bool // if that was the first run, other seeds won't start either
 	// The first run of each kind; the others aren't kept.
 	failure, otherViolation, withoutVerdict *campaign.Result
 	whyUnjudged                             string
@@ -50,6 +51,8 @@ const (
 const (
 	// maxUnjudged is after how many runs a test gives up if none had a verdict.
 	maxUnjudged = 5
+	// passesPerUnjudged is how many passes a fix needs for each run without a verdict. More such runs may be the bug in another form.
+	passesPerUnjudged = 3
 	// rarerChance is the p-value up to which the same symptom counts as that of a rarer bug.
 	rarerChance = .01
 	// A test that has seen the symptom goes on until enoughFailures, or for maxSeedsToCompare, to compare the rates.
@@ -75,7 +78,10 @@ func (t *Test) next() (campaign.Job, bool) {
 		return campaign.Job{}, false
 	}
 	t.begun++
-	return campaign.Job{Name: t.Name, Scenario: campaign.Nth(t.Scenario, t.begun-1), Fleeting: true}, true
+	// Only a PASS counts, so the claims and the expectation of the run that found the bug must not prevent one.
+	s := campaign.Nth(t.Scenario, t.begun-1)
+	s.Claims, s.Expect = nil, "pass"
+	return campaign.Job{Name: t.Name, Scenario: s, Fleeting: true}, true
 }
 
 func (t *Test) done() bool {
@@ -85,7 +91,7 @@ func (t *Test) done() bool {
 		planned = seedsWithoutRate
 	}
 	switch {
-	case t.begun >= cmp.Or(t.Seeds, 2*maxSeeds), t.Rate.Runs+t.others == 0 && t.unjudged >= maxUnjudged:
+	case t.begun >= cmp.Or(t.Seeds, 2*maxSeeds), t.Rate.Runs+t.others == 0 && (t.startFailed || t.unjudged >= maxUnjudged):
 		return true
 	case t.UntilFail && t.Rate.Shown+t.others > 0:
 		return true
@@ -93,7 +99,13 @@ func (t *Test) done() bool {
 		canDiffer := t.recorded().ChanceOfLead(blame.Count{Shown: t.Rate.Shown, Runs: maxSeedsToCompare}) <= rarerChance
 		return t.Rate.Shown >= enoughFailures || promising >= maxSeedsToCompare || t.others >= maxSeedsToCompare || !canDiffer
 	}
-	return t.Seeds == 0 && (promising >= planned || t.others >= planned)
+	enough := promising >= planned
+	if Decidable(t.recorded()) && t.unjudged > 0 {
+		mostlyJudged := promising >= passesPerUnjudged*t.unjudged
+		ruledOut := mostlyJudged && chanceOfHiding(t.recorded(), promising, t.unjudged) <= targetChance
+		enough = ruledOut || !mostlyJudged && t.unjudged >= maxUnjudged
+	}
+	return t.Seeds == 0 && (enough || t.others >= planned)
 }
 
 // record takes the result of a run, and reports whether the run should be kept.
@@ -103,7 +115,8 @@ func (t *Test) record(r campaign.Result) (keep bool) {
 		return *kept == &r
 	}
 	if r.Summary == nil {
-		t.unjudged += maxUnjudged // other seeds won't start either
+		t.unjudged++
+		t.startFailed = true
 		t.whyUnjudged = cmp.Or(t.whyUnjudged, r.Reason())
 		return first(&t.withoutVerdict)
 	}
@@ -114,6 +127,7 @@ func (t *Test) record(r campaign.Result) (keep bool) {
 			absence = probe.Answer{Outcome: bisect.Unknown, Reason: "the check " + name + " wasn't run"}
 		}
 	}
+	passed := r.Exit() == reports.ExitPass && len(r.Summary.Allowed) == 0
 	switch {
 	case t.hasSymptom(r.Summary):
 		t.Rate.Add(true)
@@ -121,7 +135,7 @@ func (t *Test) record(r campaign.Result) (keep bool) {
 	case r.Violated(): // another bug may have hidden this one
 		t.others++
 		return first(&t.otherViolation)
-	case absence.Outcome == bisect.Unknown || r.Interrupted:
+	case absence.Outcome == bisect.Unknown || r.Interrupted || !passed:
 		t.unjudged++
 		t.whyUnjudged = cmp.Or(t.whyUnjudged, absence.Reason)
 		return !r.Interrupted && first(&t.withoutVerdict)
@@ -147,7 +161,9 @@ func (t *Test) hasSymptom(sum *reports.Summary) bool {
 }
 
 // Chance returns the probability that the seeds so far have missed the bug if it is still there.
-func (t *Test) Chance() float64 { return ChanceOfMissing(t.recorded(), t.Rate.Runs) }
+func (t *Test) Chance() float64 { return chanceOfHiding(t.recorded(), t.Rate.Runs, t.unjudged) }
+
+func (t *Test) oftenUnjudged() bool { return t.Rate.Runs < passesPerUnjudged*t.unjudged }
 
 // rarer reports whether the symptom has shown, but much less often than with the bug.
 func (t *Test) rarer() bool {
@@ -161,7 +177,7 @@ func (t *Test) Status() Status {
 		return StillThere
 	case t.Rate.Shown > 0 || t.others > 0:
 		return AnotherBug
-	case t.Chance() <= FixedBelow:
+	case t.Chance() <= FixedBelow && !t.oftenUnjudged():
 		return Fixed
 	}
 	return Undecided

@@ -81,6 +81,8 @@ func TestStatuses(t *testing.T) {
 		"never measured":       {testOf(0, 0), oneIn(1, ""), Undecided, reports.ExitUnknown, "never measured"},
 		"another kind of time": {otherTime, oneIn(1, ""), Undecided, reports.ExitUnknown, "measured in simulated time"},
 		"its check is off":     {unchecked, oneIn(1, ""), Undecided, reports.ExitUnknown, "the check durable wasn't run"},
+		"few verdicts":         {testOf(6, 6), oneIn(2, "no verdict"), Undecided, reports.ExitUnknown, "5 more had no verdict"},
+		"most verdicts":        {testOf(6, 6), oneIn(6, "no verdict"), Fixed, reports.ExitPass, "may have hidden the bug"},
 		"no verdicts":          {testOf(6, 6), oneIn(1, "no verdict"), Undecided, reports.ExitUnknown, "no run reached a verdict"},
 	} {
 		o := conduct(t, c.store, c.test)
@@ -116,5 +118,24 @@ func TestASuiteFailsIfAnyTestDoes(t *testing.T) {
 	o := conduct(t, func(seed uint64) string { return map[bool]string{true: bug}[seed >= 1000] }, fixed, unfixed)
 	if o.Exit != reports.ExitViolation || !strings.Contains(o.Text, "2 findings: 1 fixed, 1 still there") {
 		t.Errorf("got the exit code %d and\n%s", o.Exit, o.Text)
+	}
+}
+
+// One failure in one run leaves a uniform distribution, in which every number of failures is equally likely.
+func TestChanceOfHiding(t *testing.T) {
+	for unjudged := range 10 {
+		got, want := chanceOfHiding(blame.Count{Shown: 1, Runs: 1}, 9-unjudged, unjudged), float64(unjudged+1)/10
+		if math.Abs(got-want) > 1e-9 {
+			t.Errorf("with %d of 9 runs unjudged: got %g, want %g", unjudged, got, want)
+		}
+	}
+}
+
+func TestAFixedStoreCanPass(t *testing.T) {
+	test := testOf(6, 6)
+	test.Scenario.Claims, test.Scenario.Expect = []scenarios.Claim{{Expr: "read.p99 < 1ms"}}, "violation"
+	job, _ := test.next()
+	if s := job.Scenario; s.Claims != nil || s.Expect != "pass" {
+		t.Errorf("claims %v, expect %s", s.Claims, s.Expect)
 	}
 }

@@ -1,0 +1,73 @@
+package regression
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+var findingField = regexp.MustCompile(`(?m)^["']?finding["']?[ \t]*:`)
+
+// Files returns the files of findings in a directory and its subdirectories, and the other YAML files there. It leaves out hidden files,
+// and subdirectories that are stored runs or hunts. It is an error if there is no finding.
+func Files(dir string) (findings, others []string, err error) {
+	paths, err := yamlFiles(dir, map[string]bool{})
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, path := range paths {
+		_, text, err := scenarios.Source(path)
+		if err != nil {
+			return nil, nil, err
+		}
+		s, _ := scenarios.Parse(path, text, scenarios.Names{}) // the caller reports what is wrong with a finding
+		if s != nil && s.IsFinding() || findingField.Match(text) {
+			findings = append(findings, path)
+		} else {
+			others = append(others, path)
+		}
+	}
+	if len(findings) == 0 {
+		return nil, nil, fmt.Errorf("%s has no findings: expected .yaml files with the finding field, as hunt and shrink write them", dir)
+	}
+	return findings, others, nil
+}
+
+// yamlFiles lists the YAML files below a directory. It follows symbolic links, but enters no directory twice.
+func yamlFiles(dir string, visited map[string]bool) (paths []string, err error) {
+	resolved, err := filepath.Abs(dir)
+	if err == nil {
+		resolved, err = filepath.EvalSymlinks(resolved)
+	}
+	if err != nil || visited[resolved] {
+		return nil, err
+	}
+	visited[resolved] = true
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, entry := range entries {
+		extension, path := strings.ToLower(filepath.Ext(entry.Name())), filepath.Join(dir, entry.Name())
+		switch info, err := os.Stat(path); {
+		case strings.HasPrefix(entry.Name(), "."), isStoredResult(path):
+		case err == nil && info.IsDir():
+			below, err := yamlFiles(path, visited)
+			if err != nil {
+				return nil, err
+			}
+			paths = append(paths, below...)
+		case extension == ".yaml" || extension == ".yml":
+			paths = append(paths, path)
+		}
+	}
+	return paths, nil
+}
+
+func isStoredResult(dir string) bool {
+	return exists(filepath.Join(dir, "verdict.json")) || exists(filepath.Join(dir, "hunt.json"))
+}
