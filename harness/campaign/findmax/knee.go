@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -25,18 +26,19 @@ const heldShare = .97
 
 // step is one rate that was tried.
 type step struct {
-	Rate     float64 `json:"rate"`
-	Answered float64 `json:"answered"` // OK operations per second
-	P50      float64 `json:"p50_ms"`
-	P99      float64 `json:"p99_ms"`
-	Max      float64 `json:"max_ms"`
-	Met      bool    `json:"met"`
-	Unclear  bool    `json:"inconclusive,omitempty"` // no claim is missed, and one is inconclusive
-	Busy     string  `json:"busy,omitempty"`         // why it is inconclusive, if a claim was missed on a busy machine
-	Limited  string  `json:"limited,omitempty"`      // why it is inconclusive, if Whitewater was the limit
-	Verdict  string  `json:"verdict"`
-	Reason   string  `json:"reason"`
-	Report   string  `json:"report"`
+	Rate      float64 `json:"rate"`
+	Answered  float64 `json:"answered"` // OK operations per second
+	P50       float64 `json:"p50_ms"`
+	P99       float64 `json:"p99_ms"`
+	Max       float64 `json:"max_ms"`
+	Met       bool    `json:"met"`
+	Unclear   bool    `json:"inconclusive,omitempty"` // no claim is missed, and one is inconclusive
+	Busy      string  `json:"busy,omitempty"`         // why it is inconclusive, if a claim was missed on a busy machine
+	Limited   string  `json:"limited,omitempty"`      // why it is inconclusive, if Whitewater was the limit
+	Unchecked string  `json:"unchecked,omitempty"`    // why it is inconclusive, if the claims are met but a check has no verdict
+	Verdict   string  `json:"verdict"`
+	Reason    string  `json:"reason"`
+	Report    string  `json:"report"`
 }
 
 // knee is the latency-versus-rate curve, and where the claims stop being met.
@@ -59,10 +61,17 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	missed := false
 	for _, c := range sum.Claims {
 		if c.Expr == heldClaim(rate).Expr && !c.Busy {
-			c.Verdict = held(sum, c.Verdict)
+			stated := c.Verdict
+			c.Verdict = held(sum, stated)
+			if c.Verdict == claims.Missed && stated != claims.Missed && sum.Exit != reports.ExitClaim {
+				st.Verdict, st.Reason = reports.Word(reports.ExitClaim), "the store did not keep up with the planned rate"
+			}
 		}
 		st.Met = st.Met && c.Verdict == claims.Met
 		missed = missed || c.Verdict == claims.Missed
+	}
+	if gap := slices.IndexFunc(sum.Coverage(), history.Coverage.Blocks); gap >= 0 && st.Met && !slices.Contains(sum.Allowed, "unknown") {
+		st.Met, st.Unchecked = false, sum.Coverage()[gap].Gap
 	}
 	if st.Met && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Verdict != claims.Met }) {
 		st.Reason = "the store kept up with the planned rate"
@@ -178,6 +187,7 @@ func (k *knee) table() [][]string {
 }
 
 func (k *knee) text() string {
+	unchecked := slices.IndexFunc(k.Steps, func(s step) bool { return s.Unchecked != "" && s.Rate > k.Met })
 	switch {
 	case k.busy() != "":
 		return fmt.Sprintf("\nthe search ended, because the machine was busy: %s\n", k.busy())
@@ -185,6 +195,8 @@ func (k *knee) text() string {
 		return fmt.Sprintf("\nat %.0f/s, %s\n", k.Missed, k.limited())
 	case k.limited() != "":
 		return fmt.Sprintf("\nthe claims are met at %.0f/s, and the store may do more: at %.0f/s, %s\n", k.Met, k.Missed, k.limited())
+	case unchecked >= 0 && (k.unclear() || k.unbounded()):
+		return fmt.Sprintf("\nthe claims are met at %.0f/s, but that run couldn't be checked: %s\n", k.Steps[unchecked].Rate, k.Steps[unchecked].Unchecked)
 	case k.unclear():
 		return "\nthe runs are too short to evaluate the claims; use a longer --duration, such as 20s, or a higher --rate\n"
 	case k.unbounded() && k.Met == 0:
