@@ -153,7 +153,7 @@ import "embed"
 //go:embed reports/metrics/*[^t].go
 //go:embed reports/plots/*[^t].go reports/plots/plot.go
 //go:embed reports/story/*[^t].go reports/story/text.go
-//go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/next.go reports/summary/trust.go reports/summary/verdict.go
+//go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/next.go reports/summary/outageverdict.go reports/summary/trust.go reports/summary/verdict.go
 //go:embed reports/terminal/*[^t].go reports/terminal/fit.go reports/terminal/result.go
 //go:embed scenarios/*[^t].go scenarios/builtin/*.yaml scenarios/claims/*.yaml scenarios/repeat.go scenarios/set.go scenarios/target.go
 //go:embed store/*[^t].go store/adopt.go store/intact.go store/list.go

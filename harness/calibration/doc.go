@@ -7,4 +7,6 @@
 // is read back and held to that truth, too. Advice to run longer is tested by following it.
 //
 // Gates must also decide: a store that is twice as bad as a limit or a baseline has to fail, and an unchanged one has to pass.
+//
+// Recorded runs of real stores are made worse step by step, and their verdicts must never get better.
 package calibration
