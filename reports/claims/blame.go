@@ -54,8 +54,11 @@ func (j *Judged) looksSlow(r *latency.Recording) bool {
 func (j *Judged) needsMoreClients(r *latency.Recording) bool {
 	switch {
 	case j.Metric.Gap: // clients that are stuck don't notice that the store is back, but only until they give up
+		if !j.looksSlow(r) || !r.Delayed(latency.All, j.Phase) {
+			return false
+		}
 		stuck := float64(r.Latency(latency.All, latency.All, latency.Send).Max())
-		return j.looksSlow(r) && r.Delayed(latency.All, j.Phase) && j.Holds(max(0, j.Lo-2*stuck)) == j.Holds(0)
+		return j.Holds(max(0, j.Lo-2*stuck)) == j.Holds(0)
 	case !j.Metric.PerOp:
 		return false
 	case j.Unit == Ratio:

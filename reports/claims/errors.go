@@ -26,9 +26,12 @@ func (j *Judged) missByErrors(f Facts) {
 		if j.Metric.Quantile > 0 {
 			allowed = 1 - j.Metric.Quantile
 		}
-		rejected, late := count(history.Fail), j.lateCount(f)
+		rejected := count(history.Fail)
 		// Slow operations come in bursts, so unless the rejections are a large part, the confidence interval has the last word.
-		if (j.observed && rejected > 0 || 2*rejected > allowed*due) && j.exceeds(rejected+late, allowed*due) {
+		if rejected == 0 || !j.observed && 2*rejected <= allowed*due {
+			return
+		}
+		if late := j.lateCount(f); j.exceeds(rejected+late, allowed*due) {
 			j.missBecause(fmt.Sprintf("%s were rejected", units.ShowShare(rejected/due)))
 			if late > 0 {
 				j.Why += fmt.Sprintf(", and %s took longer", units.ShowShare(late/due))

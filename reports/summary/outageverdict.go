@@ -27,20 +27,22 @@ var (
 // Other checks may then be unknown, too, because unknown outcomes make them expensive. It is false if Whitewater may have caused the outage in
 // a way that the user didn't ask for.
 func (s *Summary) outageExplainsGaps(h *history.History) bool {
-	oftenFails := func(op string) bool {
-		errors := s.Latency.Count(latency.Filter{Op: op, Outcomes: []history.Outcome{history.Fail, history.Unknown}}) - s.ownErrors()
-		return 10*errors > s.Latency.Count(latency.Filter{Op: op, Outcomes: latency.Every})
-	}
-	if s.silence.Length() == 0 && !slices.ContainsFunc(s.Latency.Ops, oftenFails) {
+	lacksService := slices.ContainsFunc(s.Checks, func(r checker.Result) bool {
+		return r.Verdict == checker.Unknown && slices.Contains(serviceDoubts, r.Doubt)
+	})
+	if !lacksService {
 		return false
 	}
 	unhealed := slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayRemain() })
 	if unhealed || s.cut != "" || h.Meta.Incomplete != "" || h.Meta.DeniedSince > 0 || slices.Contains(h.Meta.ClientFaultKinds, history.ClientGone) {
 		return false
 	}
-	return slices.ContainsFunc(s.Checks, func(r checker.Result) bool {
-		return r.Verdict == checker.Unknown && slices.Contains(serviceDoubts, r.Doubt)
-	})
+	ownErrors := s.ownErrors()
+	oftenFails := func(op string) bool {
+		errors := s.Latency.Count(latency.Filter{Op: op, Outcomes: []history.Outcome{history.Fail, history.Unknown}}) - ownErrors
+		return 10*errors > s.Latency.Count(latency.Filter{Op: op, Outcomes: latency.Every})
+	}
+	return s.silence.Length() > 0 || slices.ContainsFunc(s.Latency.Ops, oftenFails)
 }
 
 // acceptClaimedOutage passes the check "activity" if its only doubt is an outage that has ended, and is within a limit that the user has set.

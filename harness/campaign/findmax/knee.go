@@ -70,8 +70,9 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 		st.Met = st.Met && c.Verdict == claims.Met
 		missed = missed || c.Verdict == claims.Missed
 	}
-	if gap := slices.IndexFunc(sum.Coverage(), history.Coverage.Blocks); gap >= 0 && st.Met && !slices.Contains(sum.Allowed, "unknown") {
-		st.Met, st.Unchecked = false, sum.Coverage()[gap].Gap
+	coverage := sum.Coverage()
+	if gap := slices.IndexFunc(coverage, history.Coverage.Blocks); gap >= 0 && st.Met && !slices.Contains(sum.Allowed, "unknown") {
+		st.Met, st.Unchecked = false, coverage[gap].Gap
 	}
 	if st.Met && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Verdict != claims.Met }) {
 		st.Reason = "the store kept up with the planned rate"
