@@ -113,6 +113,11 @@ func TestRunningRedisCluster(t *testing.T) {
 		t.Errorf("requests were redirected: %+v", retries)
 	}
 
+	for _, address := range addresses {
+		if many := regexp.MustCompile(`MOVED:count=\d{3}`).FindString(askRedis(t, address, "INFO errorstats")); many != "" {
+			t.Errorf("%s has %s before any slot migrates", address, many)
+		}
+	}
 	source, importer := askRedis(t, addresses[0], "CLUSTER MYID"), askRedis(t, addresses[1], "CLUSTER MYID")
 	for slot := range 100 { // the first member has the lowest slots
 		askRedis(t, addresses[1], fmt.Sprint("CLUSTER SETSLOT ", slot, " IMPORTING ", source))
