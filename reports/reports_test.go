@@ -168,9 +168,9 @@ func TestExitNames(t *testing.T) {
 	}
 }
 
-// The page on reports names every file that there is.
+// The reference of a run's files names every report.
 func TestFilesAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/REPORT.md")
+	page, err := os.ReadFile("../docs/reference/run-files.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +187,7 @@ func TestFilesAreDocumented(t *testing.T) {
 				name = strings.TrimSuffix("read."+face, ".") + ".hgrm"
 			}
 			if !bytes.Contains(page, []byte("`"+name+"`")) {
-				t.Errorf("docs/REPORT.md does not name %s", o.Path)
+				t.Errorf("docs/reference/run-files.md does not name %s", o.Path)
 			}
 		}
 	}

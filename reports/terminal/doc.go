@@ -1,5 +1,5 @@
 // Package terminal writes what a person sees of a run in a terminal: the block that redraws while it runs, and the
 // result at its end.
 //
-// docs/RESULTS.md explains each line.
+// docs/reference/result-lines.md explains each line.
 package terminal
