@@ -69,7 +69,8 @@ func (t *Tally) waitsAt(members []string, ops []lone) (messages, syncs float64, 
 			if slices.ContainsFunc(took[:], func(all []time.Duration) bool { return len(all) == 0 }) {
 				continue
 			}
-			// The fastest operation counts, because others may also have waited for work in the background.
+			// The fastest operation counts, because others may also have waited for work in the background. This misses a wait that a
+			// heartbeat in flight sometimes cuts short.
 			delays := func(phase int) float64 {
 				return max(0, math.Round(float64(slices.Min(took[phase])-slices.Min(took[usual]))/float64(Delay)))
 			}
