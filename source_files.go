@@ -85,6 +85,7 @@ import "embed"
 //go:embed internal/machine/cache/*[^t].go
 //go:embed internal/machine/capability/*[^t].go
 //go:embed internal/machine/clocks/*[^t].go internal/machine/clocks/code_linux_amd64.s
+//go:embed internal/machine/delay/*[^t].go
 //go:embed internal/machine/dialog/*[^t].go
 //go:embed internal/machine/disk/*[^t].go
 //go:embed internal/machine/durable/*[^t].go

@@ -99,7 +99,7 @@ func carryOut(ctx, ending context.Context, run *live.Run) (err error) {
 func loadAndBreak(ctx context.Context, run *live.Run, kind load.Kind) {
 	traits := kind.Traits()
 	injector := faults.Prepare(ctx, run, traits.Exact)
-	measured := run.Meter.Others()
+	measured := run.Meter.Others(run.Rec.Now)
 	unhook := context.AfterFunc(ctx, func() { run.Interruption() })
 	run.Begin(run.Rec.Now() + traits.Lead)
 	run.Rec.UpdateMeta(func(m *history.Meta) {

@@ -80,9 +80,10 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	}
 	followAPI(run)
 	rec.UpdateMeta(func(m *history.Meta) { cfg.describe(c, m) })
-	run.Meter.Beside(c)
 	if cfg.Simulated {
 		c.Usage = nil // computing takes no simulated time
+	} else {
+		run.Meter.Beside(c, spec.Dir)
 	}
 	cfg.Progress.Event(0, fmt.Sprintf("%s × %d: up after %.1f s", strings.TrimSpace(c.Driver+" "+c.Version), len(c.Nodes), rec.Now().Seconds()))
 	logs.own.Info("launched", "version", c.Version, "nodes", c.Nodes, "schedule", plan.Schedule.String())

@@ -46,11 +46,10 @@ func (j *Judged) missByErrors(f Facts) {
 
 // lateCount returns how many operations the store is known to have kept waiting for longer than the limit of a percentile.
 func (j *Judged) lateCount(f Facts) (count float64) {
-	if j.Metric.Quantile == 0 || j.Unit == Ratio || f.Untrusted != "" || f.Busy != "" || f.FewClients != "" {
+	if j.Metric.Quantile == 0 || j.Unit == Ratio || f.Untrusted != "" || f.FewClients != "" {
 		return 0
 	}
-	s := latencies(f.Recording, j.filter(), false)
-	for _, w := range s.waits(s.once()) {
+	for _, w := range j.undelayedLatencies(f) {
 		if !j.Holds(w.ns) {
 			count += float64(w.count)
 		}

@@ -11,6 +11,7 @@ import (
 // Recovery is how long something took after a fault.
 type Recovery struct {
 	Fault     string
+	From      time.Duration // when the time began, on the run's clock
 	FirstOK   time.Duration // until it was seen to be complete; negative = it never was
 	LeaderGap time.Duration
 	// Uncertain says that the store is only known to have needed AtLeast: nothing asked it for a while, or the load ended first.

@@ -124,16 +124,21 @@ func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	if m.Unit == Truth || f.Work != nil && !m.Counted && !m.Timeless {
 		return quantity, false
 	}
-	f = c.narrow(f)
-	c.Unit, c.Sign, c.Limit = m.Unit, "", 0
-	j := Judged{Claim: c, Value: math.NaN(), part: 1, observed: true}
-	m.measurer()(&j, f)
+	j := c.measure(c.narrow(f))
 	quantity = m.Unit.Quantity(j.Value)
 	quantity.AtLeast = j.AtLeast
 	// A high percentile of a few faults is just their maximum.
 	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && float64(j.N)*(1-m.Quantile) < .999
 	meaningless := j.unsupported || j.AtLeast && m.Unit == Duration && j.Value < float64(LeastBound)
 	return quantity, !redundant && !meaningless && !math.IsNaN(j.Value) && !math.IsInf(j.Value, 0)
+}
+
+// measure finds the value of a claim's metric in facts that are already narrowed, and doesn't judge it.
+func (c Claim) measure(f Facts) Judged {
+	c.Unit, c.Sign, c.Limit = c.Metric.Unit, "", 0
+	j := Judged{Claim: c, Value: math.NaN(), part: 1, observed: true}
+	c.Metric.measurer()(&j, f)
+	return j
 }
 
 // valueOnly reports whether there is no limit to judge the value by.

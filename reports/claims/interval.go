@@ -164,27 +164,30 @@ func places(r *latency.Recording, phase string) map[int]int {
 
 // quantile is the q-quantile of the seconds, each taken as often as its weight says; NaN if there is none.
 func (s sample) quantile(q float64) func(weights []int64) float64 {
-	return func(weights []int64) float64 {
-		waits := s.waits(weights)
-		slices.SortFunc(waits, func(a, b wait) int { return cmp.Compare(a.ns, b.ns) })
-		var total int64
-		for _, w := range waits {
-			total += w.count
-		}
-		rank := max(1, int64(math.Ceil(q*float64(total))))
-		for _, w := range waits {
-			if rank -= w.count; rank <= 0 {
-				return w.ns
-			}
-		}
-		return math.NaN()
+	return func(weights []int64) float64 { return quantileOf(s.waits(weights), q) }
+}
+
+func quantileOf(waits []wait, q float64) float64 {
+	slices.SortFunc(waits, func(a, b wait) int { return cmp.Compare(a.ns, b.ns) })
+	var total int64
+	for _, w := range waits {
+		total += w.count
 	}
+	rank := max(1, int64(math.Ceil(q*float64(total))))
+	for _, w := range waits {
+		if rank -= w.count; rank <= 0 {
+			return w.ns
+		}
+	}
+	return math.NaN()
 }
 
 // average is the mean latency of the seconds, each taken as often as its weight says; NaN if there is none.
-func (s sample) average(weights []int64) float64 {
+func (s sample) average(weights []int64) float64 { return meanOf(s.waits(weights)) }
+
+func meanOf(waits []wait) float64 {
 	var sum, count float64
-	for _, w := range s.waits(weights) {
+	for _, w := range waits {
 		sum += w.ns * float64(w.count)
 		count += float64(w.count)
 	}

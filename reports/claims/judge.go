@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -37,15 +38,16 @@ type Judged struct {
 	Confidence  float64 // 0.95; 1 where the run says it exactly
 	N           int64   // operations, or faults, or seconds, that it rests on
 	Why         string
-	Longer      time.Duration // how much longer a run would have to be to decide; 0 = not the question
-	NeededRate  float64       // the total request rate per second at which a run could decide; 0 = the rate isn't the problem
-	Busy        bool          // it is inconclusive because it was missed on a busy machine
-	Limited     bool          // it is inconclusive because Whitewater was the limit
-	unsupported bool          // the value is a percentile of too few samples, so it isn't shown
-	part        float64       // of the run, that is of the claim's phase
-	baseValue   float64       // of the phase that a Ratio is relative to
-	observed    bool          // the value is judged as it was observed, without a confidence interval
-	final       bool          // the load is over
+	Longer      time.Duration   // how much longer a run would have to be to decide; 0 = not the question
+	NeededRate  float64         // the total request rate per second at which a run could decide; 0 = the rate isn't the problem
+	Busy        bool            // it is inconclusive because it was missed on a busy machine
+	Limited     bool            // it is inconclusive because Whitewater was the limit
+	unsupported bool            // the value is a percentile of too few samples, so it isn't shown
+	part        float64         // of the run, that is of the claim's phase
+	sides       []Judged        // of a Ratio: its own part of the load, and the phase that it is relative to
+	stretch     latency.Stretch // in which a sustained rate fell short
+	observed    bool            // the value is judged as it was observed, without a confidence interval
+	final       bool            // the load is over
 }
 
 // Facts are what claims are judged on.
@@ -65,12 +67,15 @@ type Facts struct {
 	Checks          []checker.Result
 	Statuses        []history.Status // with what the members used
 	Work            *work.Counts     // nil = it wasn't counted
-	// Untrusted says why the latencies of this run cannot be trusted: the generator was late, the machine was busy.
+	// GapStart returns when the longest gap of a metric such as write_gap.max began in a phase, on the run's clock.
+	GapStart func(metric, phase string) time.Duration
+	// Untrusted says why Whitewater may have added any amount to the latencies.
 	Untrusted string
-	// Busy says what took processor time from the store. A claim about speed isn't missed if that may be the reason.
-	Busy string
-	// Contention bounds how much that can have slowed down the store.
-	Contention Contention
+	// Late says that the load generator was notably late, by its slips or by a pause for garbage collection of LongestPause.
+	Late         string
+	LongestPause time.Duration
+	// Delays says when the machine kept the run waiting. A claim about speed isn't missed if that is enough to explain it.
+	Delays *delay.Record
 	// Planned returns how many operations of a kind ("" = all) were asked for between two times of the load; nil or NaN = it isn't known.
 	Planned func(op string, from, to time.Duration) float64
 	// Running says that the load isn't over, so its figures may still change.
@@ -103,7 +108,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	default:
 		c.Metric.measurer()(&j, f)
 	}
-	j.allowForMachine(f)
+	j.allowForMachine(whole)
 	j.spareStore(f)
 	j.missByErrors(f)
 	j.allowForOmission(f)

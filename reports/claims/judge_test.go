@@ -412,16 +412,3 @@ func TestClosedLoopsHideStalls(t *testing.T) {
 		}
 	}
 }
-
-func TestFailoverOnASaturatedMachine(t *testing.T) {
-	for late, want := range map[time.Duration]claims.Verdict{20 * time.Millisecond: claims.Missed, 300 * time.Millisecond: claims.Inconclusive} {
-		facts := claims.Facts{
-			Recording: latency.Measure(example.Run(example.Options{Seed: 1, Length: time.Second})),
-			Failovers: []claims.Recovery{{Fault: "kill n1", FirstOK: 4 * time.Second}}, Busy: "other programs used 2 of 2 cores",
-		}
-		facts.Recording.Slips.Record(late)
-		if j := judge(t, "failover.max < 2s", facts); j.Verdict != want {
-			t.Errorf("with threads that wake up %v late: %s, %s", late, j.Verdict, j.Why)
-		}
-	}
-}

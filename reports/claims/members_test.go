@@ -65,9 +65,13 @@ func TestMembersAndRatios(t *testing.T) {
 			t.Errorf("%s: %v %s (%s), want %s", expr, j.Verdict, j.ShowValue(), j.Why, want)
 		}
 	}
-	facts.Busy = "other programs used 1.7 of 2 cores"
+	facts.Delays = crowded(21, 41, .6)
 	if j := judge(t, "write.rate{faulty} >= 80% of quiet", facts); j.Verdict != claims.Inconclusive {
 		t.Errorf("on a busy machine: %v", j.Verdict)
+	}
+	facts.Delays = crowded(1, 21, .6)
+	if j := judge(t, "write.rate{faulty} >= 40% of quiet", facts); j.Verdict != claims.Inconclusive {
+		t.Errorf("beside a quiet phase that the machine has slowed down: %v", j.Verdict)
 	}
 }
 

@@ -44,7 +44,7 @@ func (j *Judged) ratio(f Facts) {
 	other := own
 	other.Phase, other.From, other.To = j.Base, 0, 0
 	a, b := Judge(own, f, nil), Judge(other, f, nil)
-	j.N, j.baseValue = a.N, b.Value
+	j.N, j.sides = a.N, []Judged{a, b}
 	if b.Value > 0 {
 		j.Value, j.AtLeast = a.Value/b.Value, a.AtLeast && !b.AtLeast
 	}

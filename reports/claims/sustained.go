@@ -41,7 +41,7 @@ func (j *Judged) sustained(f Facts) {
 	j.Value, j.Why = offered, fmt.Sprintf("kept up for %d s", whole.Seconds)
 	short, fellBehind := j.shortfall(flow)
 	if fellBehind {
-		j.Value = min(short.Rate(), offered)
+		j.Value, j.stretch = min(short.Rate(), offered), short
 		j.Why = fmt.Sprintf("from %d s to %d s, the store completed %s of %s planned operations",
 			short.From, short.To, Thousands(round(short.Answered)), Thousands(round(short.Due)))
 	}

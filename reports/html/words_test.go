@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/reports/html/chinese"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -13,10 +14,11 @@ import (
 func TestSentencesAreTranslated(t *testing.T) {
 	faulty, calm := example.Run(example.Options{Seed: 1, Faults: true}), example.Run(example.Options{Seed: 1, Length: 10 * time.Second})
 	options := summary.Options{Fidelity: summary.Fidelity{GCPauseMax: time.Second, GeneratorCPU: .3, Cores: 2, FsyncP99: time.Millisecond}}
+	options.Fidelity.AllCPU, options.Fidelity.Delays = 1, &delay.Record{Intervals: []delay.Interval{{To: time.Minute, Disk: time.Minute}}}
 	for _, s := range []*summary.Summary{
 		summary.Summarise(faulty, example.Violated(faulty), options), summary.Summarise(calm, example.Passed(calm), options),
 	} {
-		texts := []string{s.Story, s.Untrusted()}
+		texts := []string{s.Story, s.Untrusted(), s.Document().Fidelity.Untrusted}
 		if s.Exit == summary.ExitPass {
 			texts = append(texts, s.Reason)
 		} else {

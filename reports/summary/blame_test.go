@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -20,6 +21,7 @@ func TestBusyMachine(t *testing.T) {
 	open := example.Run(example.Options{Seed: 1, Length: 30 * time.Second})
 	closed := example.Run(example.Options{Seed: 1, Length: 30 * time.Second, Closed: true})
 	busy := summary.Fidelity{Cores: 2, AllCPU: 1.9, OtherCPU: 1, OtherCPUPeak: 1.2}
+	stalled := summary.Fidelity{Cores: 2, Delays: &delay.Record{Cores: 2, Intervals: []delay.Interval{{To: time.Minute, Disk: time.Minute}}}}
 	for _, test := range []struct {
 		h       *history.History
 		expr    string
@@ -28,13 +30,15 @@ func TestBusyMachine(t *testing.T) {
 	}{
 		{open, "read.p99 < 10us", summary.Fidelity{Cores: 2, AllCPU: 1.9, OtherCPU: .1}, "CLAIM MISSED"},
 		{open, "read.p99 < 10us", summary.Fidelity{Cores: 64, AllCPU: 12, OtherCPU: 10, OtherCPUPeak: 11}, "CLAIM MISSED"},
-		{open, "read.p99 < 10us", busy, "UNKNOWN claim inconclusive: read.p99 < 10us, the machine was busy: other programs used 1.0 of 2 cores, with a peak of 1.2"},
+		{open, "read.p99 < 10us", busy, "UNKNOWN claim inconclusive: read.p99 < 10us, the machine was busy: other programs used 1.2 cores"},
 		{open, "read.max < 10us", summary.Fidelity{Cores: 2, AllCPU: .5, OtherCPU: .1, OtherCPUPeak: 1.5}, "UNKNOWN"},
 		{open, "read.p99 < 1s", busy, "PASS"},
-		{open, "read.rate > 1000000/s", busy, "CLAIM MISSED"}, // that much wasn't offered
-		{closed, "read.rate > 1000000/s", busy, "UNKNOWN"},
-		{closed, "read.rate > 1000000/s", summary.Fidelity{Steal: .3}, "UNKNOWN claim inconclusive: read.rate > 1000000/s, the machine was busy: other virtual machines"},
+		{open, "read.rate > 1000000/s", busy, "CLAIM MISSED"},   // that much wasn't offered
+		{closed, "read.rate > 1000000/s", busy, "CLAIM MISSED"}, // the machine can't explain a factor of 76
+		{closed, "read.rate > 18000/s", busy, "UNKNOWN"},
+		{closed, "read.rate > 18000/s", summary.Fidelity{Steal: .3}, "UNKNOWN claim inconclusive: read.rate > 18000/s, the machine was busy: other virtual machines"},
 		{open, "leader_changes == 5", busy, "CLAIM MISSED"},
+		{open, "read.p99 < 10us", stalled, "UNKNOWN claim inconclusive: read.p99 < 10us, the machine was busy: its disk stalled for"},
 	} {
 		s := summary.Summarise(test.h, example.Passed(test.h), summary.Options{Claims: claim(t, test.expr), Fidelity: test.machine})
 		if got := s.Verdict + " " + s.Reason; !strings.HasPrefix(got, test.want) {

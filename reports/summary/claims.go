@@ -17,8 +17,8 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	h := t.stream.Outline
 	facts := claims.Facts{
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
-		Untrusted: untrusted(s.Trust), Busy: s.Busy(), Statuses: h.Statuses, Work: s.Work,
-		FewClients: s.fewClients(), Overworked: s.overworked(), Contention: s.Fidelity.contention(), Planned: s.unlessHeldBack(opts.Planned),
+		Untrusted: s.exceeded(generatorCPU, programCPU), Late: s.exceeded(sentLate, garbageCollection), LongestPause: s.Fidelity.GCPauseMax,
+		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
 		OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
@@ -28,36 +28,51 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		return t.meter.Recording(latency.Window{From: from, To: to})
 	}
 	facts.Unavailable = func(phase string) (time.Duration, bool) {
-		return t.silences.in(phase), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
+		return t.silences.in(phase).Length(), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
 	}
 	if t.writes.sent {
 		if h.Meta.Rehearsal || isClaimed(t.claims, "write_gap.max") {
 			s.WriteGap = t.writes.longest
 		}
-		facts.WriteGap = func(phase string) (time.Duration, bool) { return t.writes.in(phase), s.Latency.Span(phase) > 0 }
+		facts.WriteGap = func(phase string) (time.Duration, bool) {
+			return t.writes.in(phase).Length(), s.Latency.Span(phase) > 0
+		}
 	}
 	if t.lag != nil {
 		facts.WatchLag = t.lag.lag
 	}
 	if showsLeaders(h) {
 		facts.LeaderGap = func(phase string) (time.Duration, bool) {
-			return longestIn(s.Leaderless, s.Latency, phase), true
+			return longestIn(s.Leaderless, s.Latency, phase).Length(), true
 		}
 	}
+	facts.GapStart = func(metric, phase string) time.Duration {
+		switch metric {
+		case "unavailable.max":
+			return t.silences.in(phase).From
+		case "write_gap.max":
+			return t.writes.in(phase).From
+		}
+		return longestIn(s.Leaderless, s.Latency, phase).From
+	}
 	for _, f := range s.Faults {
-		r := claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Resumed, LeaderGap: f.LeaderGap, Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast}
+		r := claims.Recovery{
+			Fault: s.Describe(f.Fault), From: f.episode.From, FirstOK: f.Resumed, LeaderGap: f.LeaderGap,
+			Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast,
+		}
 		facts.Recoveries = append(facts.Recoveries, r)
 		for _, c := range f.CatchUp {
-			name := string(c.Node) + " after " + r.Fault
-			facts.CatchUps = append(facts.CatchUps, claims.Recovery{Fault: name, FirstOK: c.Took, Uncertain: true, AtLeast: c.AtLeast})
+			name, healed := string(c.Node)+" after "+r.Fault, downtimeOf(&f.Fault, c.Node).To
+			facts.CatchUps = append(facts.CatchUps, claims.Recovery{Fault: name, From: healed, FirstOK: c.Took, Uncertain: true, AtLeast: c.AtLeast})
 		}
 	}
 	if s.Measured() || s.Work != nil {
 		s.figures = claims.Figures(facts, t.claims)
 	}
+	s.delayed = s.delayedShares(facts, t.claims)
 	for _, c := range t.claims {
 		facts := facts
-		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase)) {
+		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase).Length()) {
 			facts.FewClients = ""
 		}
 		judged := claims.Judge(c, facts, nil)
@@ -74,14 +89,6 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 
 func isClaimed(stated []claims.Claim, metric string) bool {
 	return slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == metric })
-}
-
-func (f Fidelity) contention() claims.Contention {
-	if f.Cores == 0 || f.AllCPU == 0 {
-		return claims.Contention{}
-	}
-	cores := float64(f.Cores)
-	return claims.Contention{Own: (f.AllCPU - f.OtherCPU) / cores, Others: max(f.OtherCPU, f.OtherCPUPeak)/cores + f.Steal}
 }
 
 // plannedOperations is the type of claims.Facts.Planned.

@@ -263,10 +263,10 @@ func members(h *history.History) []Member {
 }
 
 // longestIn is the longest of the spans' parts in a phase.
-func longestIn(spans []Span, r *latency.Recording, phase string) (longest time.Duration) {
+func longestIn(spans []Span, r *latency.Recording, phase string) (longest Span) {
 	for _, s := range spans {
 		if phase == latency.All || phase == "" {
-			longest = max(longest, s.Length())
+			longest = longer(longest, s)
 			continue
 		}
 		for _, p := range history.PhasesFrom(r.Phases, s.From) {
@@ -274,7 +274,7 @@ func longestIn(spans []Span, r *latency.Recording, phase string) (longest time.D
 				break
 			}
 			if p.Name == phase {
-				longest = max(longest, min(s.To, p.To)-max(s.From, p.From))
+				longest = longer(longest, Span{max(s.From, p.From), min(s.To, p.To)})
 			}
 		}
 	}

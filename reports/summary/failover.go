@@ -72,7 +72,9 @@ func (s *Summary) failoverTrials(h *history.History) (trials []claims.Recovery) 
 	var slowest time.Duration
 	for _, f := range s.Faults {
 		if f.Failover != 0 {
-			trials = append(trials, claims.Recovery{Fault: s.Describe(f.Fault), FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast})
+			trials = append(trials, claims.Recovery{
+				Fault: s.Describe(f.Fault), From: leaderStruck(h, &f.Fault).To, FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast,
+			})
 			slowest = max(slowest, f.FailoverAtLeast)
 		}
 	}
@@ -81,7 +83,7 @@ func (s *Summary) failoverTrials(h *history.History) (trials []claims.Recovery) 
 	}
 	for _, f := range s.Faults {
 		if absent := s.withoutSuccessor(h, &f); absent > slowest {
-			trials = append(trials, claims.Recovery{Fault: "no other leader took over after " + s.Describe(f.Fault), FirstOK: absent})
+			trials = append(trials, claims.Recovery{Fault: "no other leader took over after " + s.Describe(f.Fault), From: f.Start, FirstOK: absent})
 		}
 	}
 	return trials

@@ -14,9 +14,9 @@ type silences struct {
 	at      time.Duration   // of the last answer
 	waiting []time.Duration // answers whose phases aren't known yet
 	longest Span
-	inPhase map[string]time.Duration // the longest part of one
-	least   time.Duration            // no span up to this length is the longest of anything before the next phase begins
-	until   time.Duration            // when that is
+	inPhase map[string]Span // the longest part of one
+	least   time.Duration   // no span up to this length is the longest of anything before the next phase begins
+	until   time.Duration   // when that is
 }
 
 // add takes the next answers, in order, and the phases before a moment.
@@ -34,7 +34,7 @@ func (s *silences) add(answers []time.Duration, phases []history.Phase, known ti
 
 func (s *silences) measure(gap Span, phases []history.Phase) {
 	if s.inPhase == nil {
-		s.inPhase = map[string]time.Duration{}
+		s.inPhase = map[string]Span{}
 	}
 	if gap.Length() > s.longest.Length() {
 		s.longest = gap
@@ -43,15 +43,15 @@ func (s *silences) measure(gap Span, phases []history.Phase) {
 		if p.From > gap.To {
 			break
 		}
-		s.inPhase[p.Name] = max(s.inPhase[p.Name], min(gap.To, p.To)-max(gap.From, p.From))
-		s.least, s.until = s.inPhase[p.Name], p.To
+		s.inPhase[p.Name] = longer(s.inPhase[p.Name], Span{max(gap.From, p.From), min(gap.To, p.To)})
+		s.least, s.until = s.inPhase[p.Name].Length(), p.To
 	}
 }
 
-// in is the longest time without an answer within a phase.
-func (s *silences) in(phase string) time.Duration {
+// in is the longest span without an answer within a phase.
+func (s *silences) in(phase string) Span {
 	if phase == latency.All || phase == "" {
-		return s.longest.Length()
+		return s.longest
 	}
 	return s.inPhase[phase]
 }

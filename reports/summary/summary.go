@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -87,6 +88,8 @@ type Summary struct {
 	// LeadersSeen counts the leaders by what each said of itself, or by its answers to writes; 0 = nothing shows them.
 	LeadersSeen int
 
+	delays      *delay.Record      // those that can have affected the load
+	delayed     map[string]float64 // see Document.Delayed
 	retries     RetriesLine
 	notes       []string
 	figures     map[string]units.Quantity // by name
@@ -150,6 +153,8 @@ type Fidelity struct {
 	OtherCPUPeak   float64 // other programs, in the busiest two seconds
 	ProgramCPU     float64 `json:",omitempty"` // the client programs
 	ProgramCPUPeak float64 `json:",omitempty"` // the busiest of their processes
+	// Delays says when the machine kept the run waiting; nil = it wasn't measured.
+	Delays *delay.Record `json:",omitempty"`
 }
 
 // Gauge is a member's metric before and after the run.
@@ -231,7 +236,8 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		s.Points = t.points.points()
 	}
 	s.Cluster = members(h)
-	s.Trust = trust(s.Latency, opts.Fidelity)
+	s.delays = s.machineDelays(t.writes.sent)
+	s.Trust = s.trust()
 	s.Story = throughputStory(s, t.silences.longest)
 	s.silence = s.notable(t.silences.longest)
 	if t.lag != nil {

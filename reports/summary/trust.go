@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -14,7 +15,7 @@ type Trust struct {
 	Value string
 	Limit string
 	OK    bool
-	Gates bool // past the limit, claims about latency and rate are inconclusive
+	Gates bool // past the limit, the result warns that the latencies are not reliable
 	Doc   string
 }
 
@@ -24,14 +25,20 @@ const (
 	pauseLimit  = 20 * time.Millisecond
 	shareLimit  = .5  // of all cores, for the generator
 	coreLimit   = .85 // of one core, for a process of a client program
-	stealLimit  = .05 // of the machine's time
-	otherLimit  = .1  // of all cores, for other programs, on average
-	fullLimit   = .5  // of all cores: below this, programs hardly wait for each other
 	fsyncLimit  = 50 * time.Millisecond
 	achievedMin = .99 // of what was due, sent before the load ended
 )
 
-func trust(r *latency.Recording, f Fidelity) []Trust {
+// The names of the entries that say whether Whitewater itself has added to the latencies.
+const (
+	sentLate          = "sent late"
+	garbageCollection = "garbage collection"
+	generatorCPU      = "generator's CPU"
+	programCPU        = "client programs' CPU"
+)
+
+func (s *Summary) trust() []Trust {
+	r, f := s.Latency, s.Fidelity
 	if r.Untimed {
 		return nil
 	}
@@ -44,32 +51,27 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 	out := []Trust{
 		{Name: "pace", Value: fmt.Sprintf("%s/s planned, %.1f %% ended within the load", claims.Thousands(int64(r.Offered+.5)), 100*achieved),
 			Limit: "≥ 99 %", OK: achieved >= achievedMin || !r.Open, Doc: mode},
-		{Name: "sent late", Value: fmt.Sprintf("p50 %s, p99 %s", claims.ShowDuration(r.Slips.Quantile(.5)), claims.ShowDuration(slip)),
+		{Name: sentLate, Value: fmt.Sprintf("p50 %s, p99 %s", claims.ShowDuration(r.Slips.Quantile(.5)), claims.ShowDuration(slip)),
 			Limit: "p99 ≤ " + claims.ShowDuration(slipLimit), OK: slip <= slipLimit, Gates: true,
 			Doc: "how late the load generator sent operations although a client was free"},
 		{Name: "waited for a client", Value: "p99 " + claims.ShowDuration(r.Queued.Quantile(.99)), OK: true,
 			Doc: "how long planned operations waited because all clients were busy; included in latencies from the planned start"},
-		{Name: "garbage collection", Value: "longest pause " + claims.ShowDuration(f.GCPauseMax),
+		{Name: garbageCollection, Value: "longest pause " + claims.ShowDuration(f.GCPauseMax),
 			Limit: "≤ " + claims.ShowDuration(pauseLimit), OK: f.GCPauseMax <= pauseLimit, Gates: true,
 			Doc: "pauses of the generator's own process"},
 	}
 	if f.Cores > 0 {
 		share := f.GeneratorCPU / float64(f.Cores)
-		out = append(out, Trust{Name: "generator's CPU", Value: fmt.Sprintf("%.2f of %d cores", f.GeneratorCPU, f.Cores),
+		out = append(out, Trust{Name: generatorCPU, Value: fmt.Sprintf("%.2f of %d cores", f.GeneratorCPU, f.Cores),
 			Limit: "≤ 50 %", OK: share <= shareLimit, Gates: true,
 			Doc: "above this, the load generator itself slows the measurement"})
 	}
 	if f.ProgramCPU > 0 {
-		out = append(out, Trust{Name: "client programs' CPU", Value: fmt.Sprintf("%.2f of %d cores", f.ProgramCPU, f.Cores),
+		out = append(out, Trust{Name: programCPU, Value: fmt.Sprintf("%.2f of %d cores", f.ProgramCPU, f.Cores),
 			Limit: "≤ 50 %", OK: !f.programsBusy() && f.ProgramCPUPeak <= coreLimit, Gates: true,
 			Doc: "above this, or if one process uses a whole core, the programs slow the measurement"})
 	}
-	out = append(out, Trust{Name: "CPU steal", Value: fmt.Sprintf("%.1f %%", 100*f.Steal), Limit: "≤ 5 %", OK: f.Steal <= stealLimit, Gates: true,
-		Doc: "time that the hypervisor gave to other machines"})
-	if f.AllCPU > 0 {
-		out = append(out, Trust{Name: "other programs", Value: fmt.Sprintf("%.2f of %d cores", f.OtherCPU, f.Cores), Limit: "≤ 10 %", OK: !f.crowded(),
-			Doc: "CPU time that other programs used during the load; above the limit, a missed claim about speed is inconclusive"})
-	}
+	out = append(out, s.machineTrust()...)
 	if f.FsyncP99 > 0 {
 		out = append(out, Trust{Name: "fsync", Value: fmt.Sprintf("p50 %s, p99 %s", claims.ShowDuration(f.FsyncP50), claims.ShowDuration(f.FsyncP99)),
 			Limit: "p99 ≤ " + claims.ShowDuration(fsyncLimit), OK: f.FsyncP99 <= fsyncLimit,
@@ -78,36 +80,28 @@ func trust(r *latency.Recording, f Fidelity) []Trust {
 	return out
 }
 
-// untrusted says why claims about latency cannot be judged, or "".
-func untrusted(all []Trust) string {
-	for _, t := range all {
-		if t.Gates && !t.OK {
+// exceeded describes the first of some entries that is past its limit, or returns "".
+func (s *Summary) exceeded(names ...string) string {
+	for _, t := range s.Trust {
+		if !t.OK && slices.Contains(names, t.Name) {
 			return t.Name + ": " + t.Value + " (limit: " + t.Limit + ")"
 		}
 	}
 	return ""
 }
 
-// crowded reports whether other programs took processor time that the store could have used: a part of a machine that was short of it, or
-// most of the machine for a moment.
-func (f Fidelity) crowded() bool {
-	cores := float64(f.Cores)
-	return f.OtherCPU > otherLimit*cores && f.AllCPU > fullLimit*cores || f.OtherCPUPeak > fullLimit*cores
-}
-
-// Busy says what else took processor time from the store, or "".
-func (s *Summary) Busy() string {
-	switch f := s.Fidelity; {
-	case f.crowded():
-		return fmt.Sprintf("other programs used %.1f of %d cores, with a peak of %.1f", f.OtherCPU, f.Cores, f.OtherCPUPeak)
-	case f.Steal > stealLimit:
-		return fmt.Sprintf("other virtual machines took %.0f%% of its CPU time", 100*f.Steal)
-	}
-	return ""
-}
-
 // Untrusted says why this run's latencies cannot be trusted, or "".
-func (s *Summary) Untrusted() string { return untrusted(s.Trust) }
+func (s *Summary) Untrusted() string {
+	if busy := s.Busy(); busy != "" {
+		return "the machine was busy: " + busy
+	}
+	return s.ownLateness()
+}
+
+// ownLateness says how Whitewater itself has added to the latencies, or returns "".
+func (s *Summary) ownLateness() string {
+	return s.exceeded(sentLate, garbageCollection, generatorCPU, programCPU)
+}
 
 // Omission says where timing from the sending would have hidden what the clients had to wait for (coordinated
 // omission), or "".

@@ -65,14 +65,17 @@ type Document struct {
 	Space     *Space                `json:"space,omitempty"`     // in the database of an existing cluster
 	Faults    []FaultLine           `json:"faults"`
 	Fidelity  FidelityLine          `json:"fidelity"`
-	Target    TargetLine            `json:"target"`
-	Load      *LoadLine             `json:"load,omitempty"`
-	Added     *AddedLine            `json:"added,omitempty"`
-	Env       map[string]string     `json:"env"`
-	Files     []File                `json:"files"`
-	Repro     string                `json:"repro"`
-	Next      *Step                 `json:"next,omitempty"`    // what to do now; missing after a pass
-	Omitted   []string              `json:"omitted,omitempty"` // what was left out to keep the file small
+	// Delayed has the share of each main figure that the machine may have caused, if the latencies aren't reliable. Figures without a phase
+	// are those of Latency.
+	Delayed map[string]float64 `json:"delayed,omitempty"`
+	Target  TargetLine         `json:"target"`
+	Load    *LoadLine          `json:"load,omitempty"`
+	Added   *AddedLine         `json:"added,omitempty"`
+	Env     map[string]string  `json:"env"`
+	Files   []File             `json:"files"`
+	Repro   string             `json:"repro"`
+	Next    *Step              `json:"next,omitempty"`    // what to do now; missing after a pass
+	Omitted []string           `json:"omitted,omitempty"` // what was left out to keep the file small
 }
 
 // CheckLine is a check's result: "pass", "fail", "unknown", "skipped".
@@ -174,7 +177,8 @@ type FidelityLine struct {
 	Limited    string  `json:"limited,omitempty"` // why the figures describe a limit of Whitewater
 	Untrusted  string  `json:"untrusted,omitempty"`
 	CPUOthers  float64 `json:"cpu_others,omitempty"` // cores that other programs used during the load
-	Busy       string  `json:"busy,omitempty"`       // what took processor time from the store
+	Busy       string  `json:"busy,omitempty"`       // how the machine has delayed the load, if notably
+	Delay      float64 `json:"delay,omitempty"`      // share of the load that was lost to the machine, waiting for a CPU or for the disk
 }
 
 // TargetLine is the system under test.
@@ -286,9 +290,11 @@ func (d *Document) fill(s *Summary) {
 	}
 	d.Fidelity = FidelityLine{
 		SlipP99: s.Latency.Slips.Quantile(.99).Seconds(), Offered: s.Latency.Offered, GCPauseMax: s.Fidelity.GCPauseMax.Seconds(),
-		CPUSteal: s.Fidelity.Steal, FsyncP99: s.Fidelity.FsyncP99.Seconds(), Untrusted: s.Untrusted(),
+		CPUSteal: s.Fidelity.Steal, FsyncP99: s.Fidelity.FsyncP99.Seconds(), Untrusted: s.ownLateness(),
 		Achieved: s.Throughput(), Unsent: s.Latency.LeftCount(), CPUOthers: s.Fidelity.OtherCPU, Busy: s.Busy(), Limited: s.Limited(),
 	}
+	delay := s.delayOfLoad()
+	d.Fidelity.Delay, d.Delayed = roundedUp(delay.Share(delay.Capacity)), s.delayed
 	if s.Meta.Lossy {
 		d.Target.Writes = "lossy"
 	} else if s.Meta.Origin != "" {

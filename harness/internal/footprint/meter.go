@@ -28,19 +28,20 @@ type Meter struct {
 // Start begins to measure.
 func (m *Meter) Start() { m.before = takeGauge() }
 
-// Beside has the meter measure other programs, too, if the members are on this machine.
-func (m *Meter) Beside(c *cluster.Cluster) {
+// Beside has the meter measure other programs, too, if the members are on this machine. The members' data is on the disk that has dir.
+func (m *Meter) Beside(c *cluster.Cluster, dir string) {
 	switch {
 	case c.Post != nil || alarm.VirtualTime():
 	case c.Prefix == "":
-		m.others = &others{}
+		m.others = &others{dir: dir}
 	case slices.ContainsFunc(slices.Collect(maps.Values(c.Endpoints)), isLocal):
 		m.others = &others{includeStore: true, background: backgroundCores()}
 	}
 }
 
-// Others measures the other programs until end is called.
-func (m *Meter) Others() (end func()) { return m.others.measure() }
+// Others begins to measure the other programs. Their CPU time counts until endLoad is called, and the delays that they cause until Finish is,
+// because members may catch up after the load. now is the run's clock.
+func (m *Meter) Others(now func() time.Duration) (endLoad func()) { return m.others.start(now) }
 
 // CPU returns the processor time that this process has used since the start.
 func (m *Meter) CPU() time.Duration { return CPUTime() - m.before.cpu }
@@ -60,7 +61,7 @@ func (m *Meter) Finish(f *summary.Fidelity) {
 	after.cpu += m.generatorsCPU
 	f.GeneratorCPU, f.Steal, f.Cores = cpuShare(m.before, after), stealShare(m.before, after), runtime.NumCPU()
 	f.GCPauseMax = max(longestPause(m.before, after), m.generatorsPause)
-	m.others.fidelity(f)
+	m.others.finish(f)
 }
 
 // gauge takes what the machine and this process had used at one moment; the difference of two says how far the

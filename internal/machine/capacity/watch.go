@@ -129,19 +129,17 @@ func (m *machine) watchDisk(ctx context.Context, dir string) {
 	if os.MkdirAll(dir, 0o755) != nil {
 		return
 	}
-	file, err := os.CreateTemp(dir, ".capacity-*")
+	probe, err := room.OpenSyncProbe(dir)
 	if err != nil {
 		return
 	}
-	defer file.Close()
-	os.Remove(file.Name()) // so that nothing is left, however the program ends
+	defer probe.Close()
 	var best time.Duration
 	for ctx.Err() == nil {
-		began := time.Now()
-		if _, err := file.WriteAt([]byte{1}, 0); err != nil || file.Sync() != nil {
+		took, err := probe.Sync()
+		if err != nil {
 			return
 		}
-		took := time.Since(began)
 		if best == 0 || took < best {
 			best = took
 		}

@@ -7,6 +7,10 @@ type Usage struct {
 	Cores int           // processors on which this process may run
 	All   time.Duration // that has passed on them, added up
 	Busy  time.Duration // of All, in which they ran any process
+	// Idle is the part of All in which they had no work. Most kernels measure it exactly, but only sample Busy at each timer tick.
+	Idle time.Duration
+	// Stolen is the part of All in which a hypervisor ran other virtual machines instead.
+	Stolen time.Duration
 
 	processes map[int]process // all that are visible, by pid
 }

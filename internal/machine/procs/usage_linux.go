@@ -47,6 +47,8 @@ func processors(machine, allowed string) (u Usage) {
 		if number, err := strconv.Atoi(fields[0][len("cpu"):]); err == nil && listed(number, allowed) {
 			u.Cores++
 			u.Busy += ticks(fields[1:4])
+			u.Idle += ticks(fields[4:6])
+			u.Stolen += ticks(fields[8:9])
 			u.All += ticks(fields[1:9])
 		}
 	}

@@ -7,5 +7,8 @@ import "github.com/whitewater-kv/whitewater/cluster/levers"
 // ReadUsage returns false, because this system doesn't provide the usage.
 func ReadUsage() (Usage, bool) { return Usage{}, false }
 
+// ReadActivity returns none, for the same reason.
+func ReadActivity([]int) Activity { return Activity{} }
+
 // Totals returns zeros, for the same reason.
 func (*Process) Totals() levers.Totals { return levers.Totals{} }

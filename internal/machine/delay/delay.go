@@ -1,0 +1,106 @@
+package delay
+
+import (
+	"sort"
+	"time"
+)
+
+// Delay is what the machine took from a run within a span of time. It leaves out what the run's own processes took from each other.
+type Delay struct {
+	Span time.Duration
+
+	// The following are parts of Span, and each includes Stalled.
+
+	// Stalled is the time in which the disk or the whole machine stood still.
+	Stalled time.Duration
+	// Member is the time for which the slowest member was held up.
+	Member time.Duration
+	// Capacity is the time in which the run could have done more work.
+	Capacity time.Duration
+	// Requests is the time for which a request may have been held up if it lasted for the whole span. It includes the queues that waits cause.
+	Requests time.Duration
+
+	// Wakeup is the mean wait for a CPU in the worst interval, and LongestStall the longest time for which anything stood still.
+	Wakeup, LongestStall time.Duration
+	// Others is the CPU time of other programs, and Stolen that of other virtual machines.
+	Others, Stolen time.Duration
+	// Frozen is the part of Stalled in which the whole machine stood still.
+	Frozen time.Duration
+}
+
+// These factors were fitted to the first half of the recordings in harness/calibration/testdata.
+const (
+	// queueing is by how much queues amplify the time that threads wait for a CPU.
+	queueing = 2
+	// wakeupsPerRequest is how often a request is assumed to wait for a CPU on its way through a cluster.
+	wakeupsPerRequest = 10
+	// tailFactor is how many times longer than the mean the slowest of those waits are.
+	tailFactor = 20
+	// stallsPerRequest is how often a request may wait for a stalled disk: behind an earlier write, on the leader, and on a follower.
+	stallsPerRequest = 3
+)
+
+// heavyTraffic is the number of bytes per second from which a run may stall the disk by itself.
+const heavyTraffic = 32 << 20
+
+// During returns the delay between two moments on the run's clock.
+func (r *Record) During(from, to time.Duration) Delay {
+	sum := Delay{Span: max(0, to-from)}
+	if r == nil {
+		return sum
+	}
+	first := sort.Search(len(r.Intervals), func(i int) bool { return r.Intervals[i].To > from })
+	for _, in := range r.Intervals[first:] {
+		overlap := min(to, in.To) - max(from, in.From)
+		if overlap <= 0 {
+			break
+		}
+		sum.add(in.delay(r.Cores), overlap)
+	}
+	return sum
+}
+
+// add adds a part of an interval. Waits for a CPU are spread evenly over it, but a stall may lie anywhere.
+func (d *Delay) add(in Delay, overlap time.Duration) {
+	part, stalled := in.Share(overlap), min(in.Stalled, overlap)
+	withStall := func(lost time.Duration) time.Duration { return min(overlap, stalled+scale(lost-in.Stalled, part)) }
+	d.Stalled += stalled
+	d.Frozen += min(in.Frozen, stalled)
+	d.Member += withStall(in.Member)
+	d.Capacity += withStall(in.Capacity)
+	d.Requests += withStall(in.Requests)
+	d.Others += scale(in.Others, part)
+	d.Stolen += scale(in.Stolen, part)
+	d.Wakeup, d.LongestStall = max(d.Wakeup, in.Wakeup), max(d.LongestStall, in.LongestStall)
+}
+
+// delay attributes the waits of an interval. Whoever used the CPUs or the disk has caused them, in proportion.
+func (in Interval) delay(cores int) Delay {
+	d := Delay{Span: in.To - in.From, Others: in.Others, Stolen: in.Stolen, Frozen: in.Frozen}
+	if d.Span <= 0 {
+		return Delay{}
+	}
+	cpuBlame, diskBlame := float64(in.Others)/float64(max(1, in.Others+in.Own)), 1.0
+	if float64(in.OwnBytes) > heavyTraffic*d.Span.Seconds() {
+		const journaled = 2 // the file system writes about as much again for the run
+		diskBlame = max(0, 1-journaled*float64(in.OwnBytes)/float64(max(1, in.AllBytes)))
+	}
+	stolen := in.Stolen / time.Duration(max(1, cores))
+	d.Stalled = min(d.Span, in.Frozen+scale(in.Disk, diskBlame))
+	d.Member = min(d.Span, d.Stalled+stolen+scale(min(in.MemberWaited, d.Span), cpuBlame))
+	d.Capacity = min(d.Span, d.Stalled+stolen+scale(min(in.Waited, d.Span), cpuBlame))
+	d.Requests = min(d.Span, d.Stalled+scale(stolen+scale(in.Waited, cpuBlame), queueing))
+	d.Wakeup = scale(in.Waited, cpuBlame) / time.Duration(max(1, in.Wakeups))
+	d.LongestStall = max(in.Frozen, scale(in.LongestSync, diskBlame))
+	return d
+}
+
+// Share returns a time as a share of the span.
+func (d Delay) Share(lost time.Duration) float64 { return float64(lost) / float64(max(1, d.Span)) }
+
+// OfRequest returns the most that the machine may have added to a latency within the span. The slowest requests are those that happened to
+// wait longest, so it depends on the quantile that the latency stands for.
+func (d Delay) OfRequest(latency time.Duration, quantile float64) time.Duration {
+	waits := wakeupsPerRequest * min(tailFactor, .5/(1-quantile))
+	return min(latency, scale(latency, d.Share(d.Requests))+scale(d.Wakeup, waits)+stallsPerRequest*d.LongestStall)
+}

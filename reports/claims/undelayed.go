@@ -1,0 +1,202 @@
+package claims
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// This file estimates what a metric would have been at best if the machine and the load generator had caused no delay.
+
+// DelayedShare returns the share of a figure, from 0 to 1, that the machine and the load generator may have caused. For a rate, that is the
+// share of the true rate that is missing. It returns false if the figure wasn't measured.
+func DelayedShare(c Claim, f Facts) (share float64, measured bool) {
+	f = c.narrow(f)
+	j := c.measure(f)
+	switch {
+	case math.IsNaN(j.Value) || math.IsInf(j.Value, 0):
+		return 0, false
+	case j.Value == 0 && j.Unit != Rate:
+		return 0, true
+	case j.Unit == Share: // a delay can make requests time out, and an outage last longer
+		share = j.lostShare(f) + float64(j.stalledTimeouts(f))/float64(max(1, j.due(f.Recording)))/j.Value
+	case j.Unit == Rate:
+		share = 1 - j.Value/j.undelayed(f)
+	default:
+		share = 1 - j.undelayed(f)/j.Value
+	}
+	return min(max(share, 0), 1), !math.IsNaN(share)
+}
+
+// undelayed returns the best value that the claim's metric might have had. It is the measured value if no delay affects the metric.
+func (j *Judged) undelayed(f Facts) float64 {
+	m := j.Metric
+	timing := slices.IndexFunc(faultTimings, func(t faultTiming) bool { return strings.HasPrefix(m.Name, t.name+".") })
+	switch {
+	case m.Counted || m.Unit != Duration && m.Unit != Rate:
+		return j.Value
+	case m.Unit == Rate:
+		return j.undelayedRate(f)
+	case timing >= 0:
+		t := faultTimings[timing]
+		value, _ := t.statistic(m, t.trials(f), func(r Recovery) float64 { return undelayedEvent(f, r.From, r.lower()) })
+		return value
+	case m.Timeless:
+		return j.undelayedGap(f)
+	case !m.PerOp || m.Name == "stddev": // nothing says in which seconds the slow ones were
+		r := f.Recording
+		d, value := f.Delays.During(r.Start, r.Start+r.Length), time.Duration(j.Value)
+		if m.Quantile == 0 && !m.PerOp { // a mean
+			return j.Value * (1 - d.Share(d.Requests))
+		}
+		return max(0, float64(value-d.OfRequest(value, j.quantile())-j.lateness(f)))
+	case m.Name == "mean":
+		return meanOf(j.undelayedLatencies(f))
+	}
+	return quantileOf(j.undelayedLatencies(f), j.quantile())
+}
+
+// quantile returns the quantile of the latencies that dominate the claim's metric.
+func (j *Judged) quantile() float64 {
+	if j.Metric.Name == "mean" {
+		return .75
+	}
+	return cmp.Or(j.Metric.Quantile, 1)
+}
+
+// lateness returns what a late load generator may have added to the claim's latency. It reads responses as late as it sends requests.
+func (j *Judged) lateness(f Facts) time.Duration {
+	switch slips := f.Recording.Slips; {
+	case f.Late == "":
+		return 0
+	case j.Metric.Name == "mean":
+		return 2 * slips.Mean()
+	case j.quantile() >= .99:
+		return max(f.LongestPause, 2*slips.Quantile(j.quantile()))
+	default:
+		return 2 * slips.Quantile(j.quantile())
+	}
+}
+
+// undelayedEvent shortens a time such as a recovery by the time for which a member was held up during it.
+func undelayedEvent(f Facts, from time.Duration, took float64) float64 {
+	if math.IsInf(took, 1) {
+		return took
+	}
+	lost := f.Delays.During(from, from+time.Duration(took)).Member
+	if f.Late != "" {
+		lost += max(f.LongestPause, f.Recording.Slips.Max())
+	}
+	return max(0, took-float64(lost))
+}
+
+func (j *Judged) undelayedGap(f Facts) float64 {
+	if f.GapStart == nil {
+		return j.Value
+	}
+	unit := 1.0
+	if j.Unit == Elections {
+		unit = float64(f.ElectionTimeout)
+	}
+	return undelayedEvent(f, f.GapStart(j.Metric.Name, j.Phase), j.Value*unit) / unit
+}
+
+// undelayedLatencies returns the claim's latencies, each without what the machine may have added in its second.
+func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
+	r := f.Recording
+	s, at := latencies(r, j.filter(), false), places(r, j.Phase)
+	numbers := slices.Sorted(maps.Keys(at))
+	bySecond := make([][]wait, len(numbers))
+	for i := range numbers {
+		bySecond[i] = sample{s.seconds[i : i+1]}.waits([]int64{1})
+	}
+	step, late := time.Duration(max(1, r.Step))*time.Second, j.lateness(f)
+	queued := queuedByMachine(f, numbers, bySecond)
+	for i, number := range numbers {
+		due := r.Start + time.Duration(number)*time.Second
+		brief := f.Delays.During(due-drainTime, due+step+drainTime)
+		for _, w := range bySecond[i] {
+			took, d := time.Duration(w.ns), brief
+			if took > drainTime {
+				d = f.Delays.During(due-drainTime, due+step+took)
+			}
+			added := d.OfRequest(took, j.quantile())
+			undelayed = append(undelayed, wait{float64(max(0, took-added-queued[i]-late)), w.count})
+		}
+	}
+	return undelayed
+}
+
+// drainTime is how long a stall may still delay new requests without leaving a standing queue.
+const drainTime = 250 * time.Millisecond
+
+// queuedByMachine returns for each second how long its requests may have queued behind work that the machine had held up earlier. Even the
+// fastest request of a second waits in a standing queue, so that one shows its length (Nichols and Jacobson 2012, "Controlling Queue Delay").
+func queuedByMachine(f Facts, numbers []int, bySecond [][]wait) []time.Duration {
+	r, queued := f.Recording, make([]time.Duration, len(numbers))
+	if !r.Open { // a closed loop has no backlog
+		return queued
+	}
+	fastest, unqueued := make([]time.Duration, len(numbers)), time.Duration(math.MaxInt64)
+	for i, waits := range bySecond {
+		if fastest[i] = math.MaxInt64; len(waits) > 0 {
+			fastest[i] = time.Duration(quantileOf(waits, 0))
+		}
+		unqueued = min(unqueued, fastest[i])
+	}
+	if r.Flow(latency.All, latency.All).Growing() { // the queue may be older than the load
+		unqueued = 0
+	}
+	var carried, since time.Duration
+	for i, number := range numbers {
+		until := r.Start + time.Duration(number+1)*time.Second
+		before := carried
+		carried, since = min(fastest[i]-unqueued, carried+f.Delays.During(since, until).Capacity), until
+		queued[i] = max(before, carried)
+	}
+	return queued
+}
+
+// undelayedRate returns the highest rate that the store might have reached.
+func (j *Judged) undelayedRate(f Facts) float64 {
+	r := f.Recording
+	if !r.Open {
+		return j.Value / max(0, 1-sharedResources*j.lostShare(f))
+	}
+	// A store that could serve the load on an idle machine falls behind by no more than the share of its time that it loses.
+	flow := r.Flow(j.Op, j.Phase)
+	var regained, seconds float64
+	for i, number := range flow.Seconds {
+		if j.stretch.Seconds > 0 && (number < j.stretch.From || number >= j.stretch.To) {
+			continue
+		}
+		from := r.Start + time.Duration(number)*time.Second
+		d := f.Delays.During(from, from+time.Second)
+		regained += min(max(0, flow.Due[i]-flow.Answered[i]-flow.Errors[i]), flow.Due[i]*sharedResources*d.Share(d.Member))
+		seconds++
+	}
+	if regained == 0 {
+		return j.Value
+	}
+	return j.Value*(1+paceTolerance) + regained/seconds
+}
+
+// sharedResources allows for the caches and the hardware threads that other programs use, too. No wait shows that.
+const sharedResources = 1.2
+
+// lostShare returns the share of its capacity that the run lost to the machine in the claim's phase.
+func (j *Judged) lostShare(f Facts) float64 {
+	r := f.Recording
+	seconds, sum := r.Seconds(j.Phase, false), 0.0
+	for _, number := range seconds {
+		from := r.Start + time.Duration(number)*time.Second
+		d := f.Delays.During(from, from+time.Second)
+		sum += d.Share(d.Capacity)
+	}
+	return sum / float64(max(1, len(seconds)))
+}
