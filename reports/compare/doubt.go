@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -44,11 +45,20 @@ func undisturbed(runs []Run) []Run {
 	return slices.DeleteFunc(slices.Clone(runs), func(r Run) bool { return r.disturbed() != "" })
 }
 
+// undelayed returns the runs as they might have been without the delay that the machine has caused; see metric.quantity.
+func undelayed(runs []Run) []Run {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].undelayed = runs[i].disturbed() != ""
+	}
+	return runs
+}
+
 // doubt returns why the machine, and not the code, may have decided a verdict about speed, or "". slower is that verdict, and holds says
 // whether other runs lead to it, too.
 //
-// A busy machine only makes runs slower. So it can fake a regression if the new runs were disturbed, and hide one if the base was
-// disturbed more.
+// A busy machine only makes runs slower. So it can fake a regression if it has delayed the new runs, and hide one if it has delayed the base
+// more. The verdict stands if it holds without that delay, or without the delayed runs.
 func (c *Comparison) doubt(slower bool, change float64, holds func(base, other []Run) bool) string {
 	if c.machines != "" {
 		return c.machines
@@ -56,12 +66,14 @@ func (c *Comparison) doubt(slower bool, change float64, holds func(base, other [
 	if c.equallyBusy(change) {
 		return ""
 	}
-	base, other := undisturbed(c.Base), undisturbed(c.New)
-	enough := func(runs []Run) bool { return len(runs) >= LeastRuns/2 }
+	dependsOn := func(side []Run, holds func([]Run) bool) bool {
+		calm := undisturbed(side)
+		return len(calm) < len(side) && !holds(undelayed(side)) && !(len(calm) >= LeastRuns/2 && holds(calm))
+	}
 	switch {
-	case slower && len(other) < len(c.New) && !(enough(other) && holds(c.Base, other)):
+	case slower && dependsOn(c.New, func(other []Run) bool { return holds(c.Base, other) }):
 		return busy("new", c.New)
-	case !slower && len(base) < len(c.Base) && (len(other) == len(c.New) || c.baseWasBusier()) && !(enough(base) && holds(base, c.New)):
+	case !slower && c.baseWasBusier() && dependsOn(c.Base, func(base []Run) bool { return holds(base, c.New) }):
 		return busy("base", c.Base)
 	}
 	return ""
@@ -71,9 +83,8 @@ func (c *Comparison) interleaved() bool {
 	return interleaved(chronological(c.Base), chronological(c.New))
 }
 
-// equallyBusy reports whether the machine has disturbed both sides alike. Taking turns ensures that, unless the disturbance has followed
-// the turns. Otherwise, other programs must have used as much CPU time, and the load generator must have waited as long for a CPU: the
-// first of these alone stops growing once the machine is full. That is only a rough match, so it only counts for a gross change.
+// equallyBusy reports whether the machine has delayed both sides alike. Taking turns ensures that, unless the delay has followed the turns.
+// Otherwise, both must have lost as much time. Queues make that a rough match, so it only counts for a gross change.
 func (c *Comparison) equallyBusy(change float64) bool {
 	if c.interleaved() {
 		base, other, difference := chronological(c.Base), chronological(c.New), 0
@@ -87,43 +98,33 @@ func (c *Comparison) equallyBusy(change float64) bool {
 		}
 		return 2*max(difference, -difference) <= len(c.Base)
 	}
-	for _, sign := range contentionSigns {
-		base, other := medianOf(c.Base, sign), medianOf(c.New, sign)
-		if min(base, other) <= 0 || max(base, other) > similarContention*min(base, other) {
-			return false
-		}
-	}
 	const grossFactor = 1.5
-	return max(1+change, 1/(1+change)) >= grossFactor
+	base, other := medianOf(c.Base, lostShare), medianOf(c.New, lostShare)
+	return min(base, other) > 0 && max(base, other) <= similarDelay*min(base, other) && max(1+change, 1/(1+change)) >= grossFactor
 }
 
-// calmerThan reports whether a run is known to have escaped what disturbed another. A load may be too short to measure other programs,
-// and the same amount of them may only count as busy beside a build that needs more CPU time.
+// calmerThan reports whether a run has escaped what disturbed another.
 func (r Run) calmerThan(other Run) bool {
-	const shortLoad = 3 // seconds
-	own, theirs := r.Document.Fidelity.CPUOthers, other.Document.Fidelity.CPUOthers
-	unmeasured := own == 0 && r.Document.Seconds > 0 && r.Document.Seconds < shortLoad
-	alike := own > 0 && theirs <= similarContention*own && other.Document.Fidelity.Untrusted == ""
-	return r.disturbed() == "" && other.disturbed() != "" && !unmeasured && !alike
+	own, theirs := lostShare(r.Document), lostShare(other.Document)
+	return r.disturbed() == "" && other.disturbed() != "" && (own == 0 || theirs > similarDelay*own)
 }
 
-// baseWasBusier reports whether the base shows clearly more contention than the new runs.
+// baseWasBusier reports whether the machine has clearly delayed the base more than the new runs.
 func (c *Comparison) baseWasBusier() bool {
-	return slices.ContainsFunc(contentionSigns, func(sign contentionSign) bool {
-		return medianOf(c.Base, sign) > similarContention*medianOf(c.New, sign)
-	})
+	return len(undisturbed(c.New)) == len(c.New) || medianOf(c.Base, lostShare) > similarDelay*medianOf(c.New, lostShare)
 }
 
-// contentionSign is a figure of a run that grows with the load on its machine.
-type contentionSign = func(summary.Document) float64
+// similarDelay is the factor within which two delays count as equal.
+const similarDelay = 1.25
 
-var contentionSigns = []contentionSign{
-	func(d summary.Document) float64 { return d.Fidelity.CPUOthers + d.Fidelity.CPUSteal },
-	func(d summary.Document) float64 { return d.Fidelity.SlipP99 },
+// lostShare returns the share of a run's load that was lost to its machine. Older releases only recorded the causes.
+func lostShare(d summary.Document) float64 {
+	if f := d.Fidelity; f.Delay == 0 && f.Busy != "" {
+		processors, _ := strconv.ParseFloat(d.Env["processors"], 64) // 0 = not known
+		return f.CPUOthers/max(1, processors) + f.CPUSteal
+	}
+	return d.Fidelity.Delay
 }
-
-// similarContention is the factor within which such figures count as equal.
-const similarContention = 1.25
 
 func medianOf(runs []Run, figure func(summary.Document) float64) float64 {
 	var values []float64

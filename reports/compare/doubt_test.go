@@ -24,16 +24,16 @@ func busyIn(n int, runs []compare.Run) []compare.Run {
 	return runs
 }
 
-func late(runs []compare.Run) []compare.Run {
-	for i := range runs {
-		runs[i].Document.Fidelity.SlipP99 = .05
-	}
-	return runs
-}
-
-func brief(runs []compare.Run) []compare.Run {
-	for i := range runs {
-		runs[i].Document.Seconds = .8
+// delayed marks all runs as measured on a machine that has caused a share of their figures.
+func delayed(lost float64, runs []compare.Run) []compare.Run {
+	for i := range busyIn(len(runs), runs) {
+		runs[i].Document.Fidelity.Delay = lost
+		runs[i].Document.Delayed = map[string]float64{}
+		for op := range runs[i].Document.Latency {
+			for _, statistic := range []string{"p50", "p99", "mean", "rate"} {
+				runs[i].Document.Delayed[op+"."+statistic] = lost
+			}
+		}
 	}
 	return runs
 }
@@ -60,20 +60,23 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		exit        int
 		says        string
 	}{
-		"slower on a smaller machine":   {on("a", "14", base()), on("b", "2", fresh(2)), 4, "14 processors vs. linux/amd64 2 processors"},
-		"as fast on a larger machine":   {on("a", "2", base()), on("b", "14", fresh(1)), 4, "used different machines"},
-		"slower on an equal machine":    {on("a", "2", base()), on("b", "2", fresh(2)), 3, ""},
-		"slower on a busy machine":      {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
-		"slower in busy turns":          {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},
-		"slower and busy, later":        {busyIn(6, base()), busyIn(6, quick(501, 6, 2)), 4, "busy in 6"},
-		"as fast as a busier base":      {late(busyIn(6, base())), busyIn(6, quick(501, 6, 1)), 4, "6 base runs"},
-		"slower than very short turns":  {brief(base()), busyIn(6, fresh(2)), 3, ""},
-		"slower, also when not busy":    {base(), busyIn(2, fresh(2)), 3, ""},
-		"slower than a busy base":       {busyIn(6, base()), fresh(2), 3, ""},
-		"as fast, although busy":        {base(), busyIn(6, fresh(1)), 0, ""},
-		"as fast, and both are busy":    {busyIn(6, base()), busyIn(6, fresh(1)), 0, ""},
-		"only as fast as a busy base":   {busyIn(6, base()), fresh(1), 4, "busy in 6 of the 6 base runs"},
-		"as fast as a mostly calm base": {busyIn(1, base()), fresh(1), 0, ""},
+		"slower on a smaller machine":    {on("a", "14", base()), on("b", "2", fresh(2)), 4, "14 processors vs. linux/amd64 2 processors"},
+		"as fast on a larger machine":    {on("a", "2", base()), on("b", "14", fresh(1)), 4, "used different machines"},
+		"slower on an equal machine":     {on("a", "2", base()), on("b", "2", fresh(2)), 3, ""},
+		"slower on a busy machine":       {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
+		"slower in busy turns":           {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},
+		"slower and busy, later":         {busyIn(6, base()), busyIn(6, quick(501, 6, 2)), 4, "busy in 6"},
+		"as fast as a busier base":       {delayed(.7, base()), delayed(.2, quick(501, 6, 1)), 4, "6 base runs"},
+		"slower than the delay explains": {base(), delayed(.15, quick(501, 6, 2)), 3, ""},
+		"as slow as the delay explains":  {base(), delayed(.5, quick(501, 6, 2)), 4, "busy in 6"},
+		"slower with the same delay":     {delayed(.6, base()), delayed(.6, quick(501, 6, 2)), 3, ""},
+		"as fast as a barely busy base":  {delayed(.02, base()), quick(501, 6, 1), 0, ""},
+		"slower, also when not busy":     {base(), busyIn(2, fresh(2)), 3, ""},
+		"slower than a busy base":        {busyIn(6, base()), fresh(2), 3, ""},
+		"as fast, although busy":         {base(), busyIn(6, fresh(1)), 0, ""},
+		"as fast, and both are busy":     {busyIn(6, base()), busyIn(6, fresh(1)), 0, ""},
+		"only as fast as a busy base":    {busyIn(6, base()), fresh(1), 4, "busy in 6 of the 6 base runs"},
+		"as fast as a mostly calm base":  {busyIn(1, base()), fresh(1), 0, ""},
 	} {
 		for _, exprs := range [][]string{nil, {"write.p99 < +20%"}} { // these runs have no histograms, like those of a baseline file
 			if c := judged(t, test.base, test.other, exprs...); c.Exit != test.exit || !strings.Contains(c.Reason, test.says) {

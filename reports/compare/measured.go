@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -32,6 +31,9 @@ func (c *Comparison) compareTimes() {
 		if !measured {
 			if m.decides() && len(row.Base)+len(row.New) > 0 {
 				c.Warnings = append(c.Warnings, fmt.Sprintf("%s was measured on one side only", m.name))
+			}
+			if m.claimed && len(row.Base)+len(row.New) == 0 {
+				c.Warnings = append(c.Warnings, fmt.Sprintf("%s has a claim, but was not measured, so it isn't compared", m.name))
 			}
 			ofEvents := m.WholeRun && m.Timeless && !m.Gap // a build may need no failover or catch-up, and its recovery time shows if that hurts
 			if m.decides() && !ofEvents && len(row.Base) == len(c.Base) && !slices.ContainsFunc(c.New, hasFewerMetrics) {
@@ -92,9 +94,15 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 	if !m.isSpeed() || r.Verdict != "undecided" && !r.noisy {
 		return
 	}
-	op, _, _ := strings.Cut(m.name, " ")
 	samples := func(runs []Run) float64 {
-		return medianOf(runs, func(d summary.Document) float64 { return float64(d.Latency[op].Count) })
+		return medianOf(runs, func(d summary.Document) (count float64) {
+			for op, set := range d.Latency {
+				if latency.Includes(m.op, op) {
+					count += float64(set.Count)
+				}
+			}
+			return count
+		})
 	}
 	fellBehind := func(run Run) bool {
 		f := run.Document.Fidelity

@@ -15,8 +15,10 @@ import (
 // metric is something that runs are compared by.
 type metric struct {
 	claims.Metric
-	name  string
-	value func(Run) (units.Quantity, bool)
+	name   string
+	op     string // "" = it isn't about an operation
+	figure string // its key in summary.Document.Delayed
+	value  func(Run) (units.Quantity, bool)
 	// claimed says that the runs' own scenario has a claim about it.
 	claimed bool
 }
@@ -40,11 +42,30 @@ func (m metric) rowUnit() (name string, scale float64) {
 func (m metric) values(runs []Run) (all []float64) {
 	_, scale := m.rowUnit()
 	for _, r := range runs {
-		if quantity, known := m.value(r); known {
+		if quantity, known := m.quantity(r); known {
 			all = append(all, quantity.Value*scale)
 		}
 	}
 	return all
+}
+
+// quantity returns what a run has measured. If the run is undelayed and doesn't say how much of that the machine may have caused, it may
+// have caused nearly all of it.
+func (m metric) quantity(r Run) (units.Quantity, bool) {
+	quantity, known := m.value(r)
+	if !r.undelayed {
+		return quantity, known
+	}
+	const least = .001 // so that ratios stay finite
+	own := least
+	if share, measured := r.Document.Delayed[m.figure]; measured {
+		own = max(least, 1-share)
+	}
+	if m.Higher {
+		own = 1 / own
+	}
+	quantity.Value *= own
+	return quantity, known
 }
 
 // mostlyLowerBounds reports whether the median of the runs may be higher than they show.
@@ -115,7 +136,7 @@ func withClaimed(all []metric, d summary.Document) []metric {
 // base, never succeeding counts as a rate of 0.
 func typicalMetric(op, statistic string, worked bool) metric {
 	c, _ := claims.ParseName(statistic) // the callers' are valid
-	return metric{Metric: c.Metric, name: op + " " + statistic, value: func(r Run) (units.Quantity, bool) {
+	return metric{Metric: c.Metric, name: op + " " + statistic, op: op, figure: op + "." + statistic, value: func(r Run) (units.Quantity, bool) {
 		set := r.Document.Latency[op]
 		if statistic == "rate" {
 			return c.Unit.Quantity(set.PerSecond), set.PerSecond > 0 || worked && neverSucceeds(r.Document.Ops[op])
@@ -134,7 +155,7 @@ func typicalMetric(op, statistic string, worked bool) metric {
 
 // claimedMetric is what a claim is about. A latency that a run hasn't stored is read from its histogram log.
 func claimedMetric(c claims.Claim) metric {
-	return metric{Metric: c.Metric, name: c.Name(), value: func(r Run) (units.Quantity, bool) {
+	return metric{Metric: c.Metric, name: c.Name(), op: c.Op, figure: c.Name(), value: func(r Run) (units.Quantity, bool) {
 		quantity, known := r.Document.Measure(c.Name())
 		if known || c.Partial() || !c.Metric.PerOp || c.Metric.Unit != claims.Duration {
 			return quantity, known

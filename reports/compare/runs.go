@@ -28,7 +28,8 @@ type Run struct {
 	Profile  *work.Profile // of the work that it has counted; nil = there is none
 	Dir      string        // "" = it isn't known
 
-	coarse bool // the profile is from a baseline
+	coarse    bool // the profile is from a baseline
+	undelayed bool // its figures are read without the delay that the machine may have caused
 }
 
 // Files are what Load reads of a run's folder.
