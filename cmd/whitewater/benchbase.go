@@ -23,7 +23,8 @@ type baseFlags struct {
 	cmd       *cobra.Command
 	base      *string
 	tolerance *string
-	claims    []string // about the difference
+	claims    []string          // about the difference
+	skipped   []scenarios.Claim // the scenario's own
 }
 
 func addBase(cmd *cobra.Command) *baseFlags {
@@ -54,9 +55,9 @@ func (c *baseFlags) adapt(r *running, s *scenarios.Scenario) {
 		return
 	}
 	if len(s.Claims) > 0 {
-		r.note(fmt.Sprintf("the claims of %s were skipped: they are absolute thresholds, and --base only checks the difference between two builds", s.Name))
+		r.note(fmt.Sprintf("the claims of %s were skipped: they are absolute thresholds, so --base compares their metrics instead", s.Name))
 	}
-	s.Claims = nil
+	c.skipped, s.Claims = s.Claims, nil
 	basebuild.UseCheckout(&s.Target)
 }
 
@@ -65,7 +66,7 @@ const countedBudget, timedBudget = 5 * time.Minute, 15 * time.Minute
 
 // compareBuilds measures a scenario with the base and with the new build, in turn, until the comparison is decided.
 func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, rep *repeating, s *scenarios.Scenario) (err error) {
-	v := &pairedruns.Builds{Allow: *r.out.allow, Budget: *rep.budget}
+	v := &pairedruns.Builds{Allow: *r.out.allow, Budget: *rep.budget, Skipped: c.skipped}
 	if v.Tolerance, err = toleranceOf(c.cmd, *c.tolerance); err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/html"
 	"github.com/whitewater-kv/whitewater/reports/metrics"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -37,6 +38,7 @@ type Builds struct {
 	Budget    time.Duration          // after which no pair begins; 0 = none
 	Tolerance float64
 	Claims    []claims.Claim
+	Skipped   []scenarios.Claim // those of the scenario, whose metrics are compared as if the runs had judged them
 	Allow     []string
 
 	Result *compare.Comparison // once it is concluded
@@ -103,6 +105,9 @@ func (v *Builds) Record(r campaign.Result) error {
 		v.last, side = dir, newSide
 	}
 	run, err := comparedRun(r.Summary)
+	for _, claim := range v.Skipped {
+		run.Document.Claims = append(run.Document.Claims, summary.ClaimLine{Expr: claim.Expr})
+	}
 	v.summaries, v.runs[side] = append(v.summaries, r.Summary), append(v.runs[side], run)
 	r.Summary.Variant = fmt.Sprintf("build=%s,seed=%d", r.Name, r.Scenario.Seed)
 	return err
