@@ -214,6 +214,8 @@ const (
 	slowSync = 10
 	// syncsShowWithin is how long after a finding a sync may end that has caused it.
 	syncsShowWithin = 10 * time.Second
+	// longestSync is the same for a sync that took so long that it may have begun during the finding.
+	longestSync = 5 * time.Minute
 )
 
 // mayBeBusy reports whether anything suggests that the machine was too busy during a finding. Simulated time doesn't pass while it is.
@@ -232,12 +234,20 @@ func mayBeBusy(h *history.History, f *verdict.Finding) bool {
 		}
 		last = s.At
 	}
-	syncedSlowly := func(s history.Status) bool {
-		slow := s.Usage != nil && slices.ContainsFunc(s.Usage.Fsyncs[min(slowSync, len(s.Usage.Fsyncs)):], func(n int64) bool { return n > 0 })
-		return slow && !verdict.FaultOn(h, s.Node, f.From, s.At)
-	}
-	return f.At-last > longestPollGap || slices.ContainsFunc(h.StatusesBetween(f.From, f.At+syncsShowWithin), syncedSlowly) ||
+	return f.At-last > longestPollGap || syncedSlowly(h, f) ||
 		f.Kind != broken.HungShutdown && !mostAnswer(h.Meta.Nodes, during) // members that shut down don't answer
+}
+
+// syncedSlowly reports whether a slow sync that no fault explains may have caused a finding. Members only report a sync when it has ended.
+func syncedSlowly(h *history.History, f *verdict.Finding) bool {
+	return slices.ContainsFunc(h.StatusesBetween(f.From, f.At+longestSync), func(s history.Status) bool {
+		if s.Usage == nil {
+			return false
+		}
+		slow := slices.ContainsFunc(s.Usage.Fsyncs[min(slowSync, len(s.Usage.Fsyncs)):], func(n int64) bool { return n > 0 })
+		inTime := s.At <= f.At+syncsShowWithin || s.Usage.From-s.Usage.FsyncTime <= f.At
+		return slow && inTime && !verdict.FaultOn(h, s.Node, f.From, s.At)
+	})
 }
 
 // oftenLate reports whether Whitewater had to wait long for a CPU before at least a tenth of some statuses. The members then had to, too.

@@ -25,6 +25,8 @@ type availability struct {
 	longest     []time.Duration // by fault: between two successes
 }
 
+const availabilityCheck = "availability"
+
 // Availability starts the check "availability".
 func Availability(w *check.Window) check.Follower {
 	var marks []time.Duration
@@ -79,9 +81,9 @@ func (a *availability) measure(faults []history.Fault, returns []time.Duration) 
 }
 
 func (a *availability) Result(_ context.Context, w *check.Window) verdict.Result {
-	f, h := w.Findings("availability"), w.History
+	f, h := w.Findings(availabilityCheck), w.History
 	if a.stalls != nil {
-		a.stalls.judge(f)
+		a.stalls.judge(f, w.Limits)
 	}
 	judgeChanges(f)
 	judgeElections(f, w.Limits)

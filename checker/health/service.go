@@ -135,6 +135,29 @@ func (s *service) refused(calm calmPeriod) (series []failure) {
 	return series
 }
 
+// endsResolution limits the number of earlierEnds. The time between two of them is at least this fraction of how long the silence has
+// outlasted the shortest stall. A silence of a day then has about 500, which together cover 50 times its length.
+const endsResolution = 50
+
+// earlierEnds returns, in order, the moments at which a run that ended during a silence would have had a further failure to judge. They
+// don't depend on how long the silence goes on.
+func (s *service) earlierEnds(silence period) (ends []time.Duration) {
+	earliest := silence.from + s.shortest
+	var moments []time.Duration
+	for _, x := range s.failures[s.firstFailure(silence.from):s.firstFailure(silence.to)] {
+		moments = append(moments, min(max(x.over, x.call+1), x.call+leastPatience))
+	}
+	slices.Sort(moments)
+	next := earliest
+	for _, at := range slices.Compact(moments) {
+		if at >= next && at < silence.to {
+			ends = append(ends, at)
+			next = at + (at-earliest)/endsResolution
+		}
+	}
+	return ends
+}
+
 // fewestFailures is how many requests must have failed. One or two may have been lost.
 const fewestFailures = 3
 

@@ -91,76 +91,162 @@ func (s *stalls) step(w *check.Window) {
 }
 
 // judge files the stalls, after the last step.
-func (s *stalls) judge(f *check.Findings) {
+func (s *stalls) judge(f *check.Findings, lim verdict.Limits) {
 	h := f.History
-	disturbed := disturbancesIn(h)
-	stalled := false
-	s.cluster.eachStall(h, disturbed, func(majority []history.NodeID, series []failure) {
-		stalled = true
-		s.file(f, "request", disturbed, majority, series)
-	})
-	if s.writes != nil && !stalled {
-		s.writes.eachStall(h, disturbed, func(majority []history.NodeID, series []failure) { s.file(f, "write", disturbed, majority, series) })
+	j := &stallJudge{
+		stalls: s, h: h, limits: lim, disturbed: disturbancesIn(h),
+		leadersKnown: slices.ContainsFunc(h.Statuses, func(s history.Status) bool { return s.Leader != "" }),
+	}
+	detected := j.judgeRequests(f)
+	if s.writes != nil {
+		j.judgeWrites(f, detected)
 	}
 	if s.brief != nil {
-		s.brief.eachStall(h, disturbed, func(majority []history.NodeID, series []failure) {
-			if during := spanOf(series); during.to-during.from < s.cluster.shortest {
-				f.Doubt("unknown-election-timeout", "%s; without election-timeout, it isn't known whether that is too long", describeStall(h, "request", majority, during))
-			}
-		})
+		j.judgeBrief(f)
 	}
 	for _, node := range h.Meta.Nodes {
-		if m := s.members[node]; m != nil {
-			m.endSilence(h.Meta.LoadEnd)
-			s.judgeMember(f, disturbed, node)
+		if s.members[node] != nil {
+			j.judgeMember(f, node)
 		}
 	}
 }
 
-// eachStall calls found for each silence in which an undisturbed majority refused requests for long enough.
-func (s *service) eachStall(h *history.History, disturbed disturbances, found func(majority []history.NodeID, series []failure)) {
-	s.endSilence(h.Meta.LoadEnd)
-	for _, silence := range s.silences {
-		for _, calm := range disturbed.calm(silence, h.Meta.Nodes, len(h.Meta.Nodes)/2+1) {
-			if series := s.refused(calm); series != nil {
-				found(calm.members, series)
-				break
-			}
+// stallJudge decides which silences of a finished run are stalls.
+type stallJudge struct {
+	*stalls
+	h            *history.History
+	limits       verdict.Limits
+	disturbed    disturbances
+	leadersKnown bool // some status names a leader
+}
+
+// stall is a series of failed requests that members should have served.
+type stall struct {
+	finding verdict.Finding
+	why     string
+	series  []failure
+	members []history.NodeID
+}
+
+// judgeRequests files the stalls of all requests. It returns when the first one had lasted long enough to count, or Forever.
+func (j *stallJudge) judgeRequests(f *check.Findings) (detected time.Duration) {
+	detected = verdict.Forever
+	find := func(silence period) *stall { return j.clusterStall(&j.cluster, "request", silence) }
+	j.cluster.endSilence(j.h.Meta.LoadEnd)
+	for _, silence := range j.cluster.silences {
+		if found := j.decisiveStall(&j.cluster, silence, find); found != nil {
+			found.file(f)
+			detected = min(detected, found.finding.From+j.cluster.shortest)
+		}
+	}
+	return detected
+}
+
+// judgeWrites files the stalls of writes. A stall of all requests takes their place from when it is detected, except for earlier violations.
+func (j *stallJudge) judgeWrites(f *check.Findings, detected time.Duration) {
+	find := func(silence period) *stall { return j.clusterStall(j.writes, "write", silence) }
+	j.writes.endSilence(j.h.Meta.LoadEnd)
+	for _, silence := range j.writes.silences {
+		if silence.from >= detected {
+			return
+		}
+		found := j.decisiveStall(j.writes, period{silence.from, min(silence.to, detected)}, find)
+		if found != nil && (detected == verdict.Forever || f.Failures == 0 && j.isViolation(found)) {
+			found.file(f)
+		}
+	}
+}
+
+// judgeBrief files a doubt for each outage that would be a stall with a usual election timeout.
+func (j *stallJudge) judgeBrief(f *check.Findings) {
+	j.brief.endSilence(j.h.Meta.LoadEnd)
+	for _, silence := range j.brief.silences {
+		found := j.clusterStall(j.brief, "request", silence)
+		if found != nil && found.finding.At-found.finding.From < j.cluster.shortest {
+			f.Doubt("unknown-election-timeout", "%s; without election-timeout, it isn't known whether that is too long", found.why)
 		}
 	}
 }
 
 // judgeMember files the first stall of a member during which the others served.
-func (s *stalls) judgeMember(f *check.Findings, disturbed disturbances, node history.NodeID) {
-	h, m := f.History, s.members[node]
+func (j *stallJudge) judgeMember(f *check.Findings, node history.NodeID) {
+	m := j.members[node]
+	find := func(silence period) *stall { return j.memberStall(node, silence) }
+	m.endSilence(j.h.Meta.LoadEnd)
 	for _, silence := range m.silences {
-		for _, calm := range disturbed.calm(silence, h.Meta.Nodes, len(h.Meta.Nodes)) {
-			series := m.refused(calm)
-			if series == nil {
-				continue
-			}
-			during := spanOf(series)
-			if overlap(s.cluster.silences, during.from, during.to) > 0 {
-				continue
-			}
-			found := verdict.OfMember(broken.MemberStall, node, during.to).Since(during.from).Unless(damaged(h, node, during.to), excuse.DamagedMember).
-				Unless(s.lateness.during(during), excuse.BusyMachine)
-			why := fmt.Sprintf("%s served nothing for %s from %s on, although no fault was active and other members served",
-				node, certificate.Ago(during.to-during.from), h.When(during.from))
-			fileRefusals(f, found, why, series, node)
+		if found := j.decisiveStall(m, silence, find); found != nil {
+			found.file(f)
 			return
 		}
 	}
 }
 
-// file files a stall of the cluster. what is "request" or "write".
-func (s *stalls) file(f *check.Findings, what string, disturbed disturbances, majority []history.NodeID, series []failure) {
-	h, during := f.History, spanOf(series)
+// decisiveStall returns the stall by which a silence is judged, or nil. That is the longest one that would have been a violation if the run
+// had ended with it, so that later evidence can't excuse it. If there is no violation, it is the stall of the whole silence.
+func (j *stallJudge) decisiveStall(s *service, silence period, find func(period) *stall) *stall {
+	whole := find(silence)
+	if j.isViolation(whole) {
+		return whole
+	}
+	for _, end := range slices.Backward(s.earlierEnds(silence)) {
+		if part := find(period{silence.from, end}); j.isViolation(part) {
+			return part
+		}
+	}
+	return whole
+}
+
+// isViolation reports whether there is a stall, and it has no excuse.
+func (j *stallJudge) isViolation(s *stall) bool {
+	if s == nil {
+		return false
+	}
+	found := s.finding
+	found.Check = availabilityCheck
+	excused, _ := excuse.For(j.h, &found, j.limits)
+	return excused == nil
+}
+
+// memberStall returns the first stall of a member in one of its silences, or nil.
+func (j *stallJudge) memberStall(node history.NodeID, silence period) *stall {
+	h := j.h
+	for _, calm := range j.disturbed.calm(silence, h.Meta.Nodes, len(h.Meta.Nodes)) {
+		series := j.members[node].refused(calm)
+		if series == nil {
+			continue
+		}
+		during := spanOf(series)
+		if overlap(j.cluster.silences, during.from, during.to) > 0 {
+			continue
+		}
+		found := verdict.OfMember(broken.MemberStall, node, during.to).Since(during.from).Unless(damaged(h, node, during.to), excuse.DamagedMember).
+			Unless(j.lateness.during(during), excuse.BusyMachine)
+		why := fmt.Sprintf("%s served nothing for %s from %s on, although no fault was active and other members served",
+			node, certificate.Ago(during.to-during.from), h.When(during.from))
+		return &stall{found, why, series, []history.NodeID{node}}
+	}
+	return nil
+}
+
+// clusterStall returns the first part of a silence in which an undisturbed majority refused requests for long enough, or nil.
+// what is "request" or "write".
+func (j *stallJudge) clusterStall(s *service, what string, silence period) *stall {
+	nodes := j.h.Meta.Nodes
+	for _, calm := range j.disturbed.calm(silence, nodes, len(nodes)/2+1) {
+		if series := s.refused(calm); series != nil {
+			return &stall{j.clusterFinding(calm.members, series), describeStall(j.h, what, calm.members, spanOf(series)), series, calm.members}
+		}
+	}
+	return nil
+}
+
+// clusterFinding returns the finding about a stall of the cluster, with its pleas.
+func (j *stallJudge) clusterFinding(majority []history.NodeID, series []failure) verdict.Finding {
+	h, during := j.h, spanOf(series)
 	// What the members report at the beginning may be left over from before the stall.
 	view := viewOf(h.StatusesBetween((during.from+during.to)/2, during.to), majority)
-	faulty := slices.DeleteFunc(without(h.Meta.Nodes, majority), func(n history.NodeID) bool { return !disturbed.faultyButHeard(n, during) })
+	faulty := slices.DeleteFunc(without(h.Meta.Nodes, majority), func(n history.NodeID) bool { return !j.disturbed.faultyButHeard(n, during) })
 	followed := slices.ContainsFunc(faulty, func(n history.NodeID) bool { return slices.Contains(view.leaders, n) })
-	leadersKnown := slices.ContainsFunc(h.Statuses, func(s history.Status) bool { return s.Leader != "" })
 	refused := slices.ContainsFunc(series, func(x failure) bool { return x.refused })
 	found := verdict.OfMember(broken.Stall, "", during.to).Since(during.from).
 		Unless(followed || len(faulty) > 0 && !view.hasTerms, excuse.FaultyLeader).
@@ -169,9 +255,9 @@ func (s *stalls) file(f *check.Findings, what string, disturbed disturbances, ma
 		Unless(view.revisionsRose, excuse.Overloaded).
 		Unless(view.busy && !view.hasRevisions && !view.hasTerms && !refused, excuse.BusyMember).
 		Unless(anyDamaged(h, majority, during.to), excuse.DamagedMember).
-		Unless(indirect(&h.Meta) && (len(view.leaders) > 0 || !leadersKnown), excuse.ClientOrProxy).
-		Unless(s.lateness.during(during), excuse.BusyMachine)
-	fileRefusals(f, excuse.UnlessMachineRanOut(h, found), describeStall(h, what, majority, during), series, majority...)
+		Unless(indirect(&h.Meta) && (len(view.leaders) > 0 || !j.leadersKnown), excuse.ClientOrProxy).
+		Unless(j.lateness.during(during), excuse.BusyMachine)
+	return excuse.UnlessMachineRanOut(h, found)
 }
 
 func describeStall(h *history.History, what string, majority []history.NodeID, during period) string {
@@ -179,12 +265,13 @@ func describeStall(h *history.History, what string, majority []history.NodeID, d
 		what, certificate.Ago(during.to-during.from), h.When(during.from), majority)
 }
 
-// fileRefusals files a stall with the first and the last request that failed.
-func fileRefusals(f *check.Findings, found verdict.Finding, why string, series []failure, members ...history.NodeID) {
-	h, first, last := f.History, series[0].id, series[len(series)-1].id
+// file files the stall with the first and the last request that failed.
+func (s *stall) file(f *check.Findings) {
+	h, found := f.History, s.finding
+	first, last := s.series[0].id, s.series[len(s.series)-1].id
 	found.Ops = []int{last, first}
-	f.Fail(found, why, []history.Op{check.Forgotten(first), check.Forgotten(last)}).
-		Show(byMember(h.StatusesBetween(found.From, found.At)).table(h, members...))
+	f.Fail(found, s.why, []history.Op{check.Forgotten(first), check.Forgotten(last)}).
+		Show(byMember(h.StatusesBetween(found.From, found.At)).table(h, s.members...))
 }
 
 func spanOf(series []failure) period { return period{series[0].call, series[len(series)-1].call} }
