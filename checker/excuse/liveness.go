@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -96,14 +97,14 @@ var ofLiveness = []Excuse{
 		},
 	},
 	{
-		Name:     "lossy-store",
+		Name:     doubt.LossyStore,
 		Reason:   "the store doesn't claim to keep its data, and a member that has lost some may never work again",
 		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers:   func(h *history.History, _ *verdict.Finding) bool { return h.Meta.Lossy },
 	},
 	{
-		Name:     "large-store",
+		Name:     doubt.LargeStore,
 		Reason:   "a store with more than 64 MiB, or with more than five minutes of load, may need more time to start or to catch up",
 		Guess:    true,
 		Unknown:  true,
@@ -111,7 +112,7 @@ var ofLiveness = []Excuse{
 		Covers:   mayBeLarge,
 	},
 	{
-		Name:     "slow-starter",
+		Name:     doubt.SlowStarter,
 		Reason:   "the members were already slow to start before any fault: they needed more than 15 s",
 		Guess:    true,
 		Unknown:  true,
@@ -119,7 +120,7 @@ var ofLiveness = []Excuse{
 		Covers:   func(h *history.History, _ *verdict.Finding) bool { return 2*h.Meta.LoadStart > h.Meta.RecoveryTime() },
 	},
 	{
-		Name:     "flooded-store",
+		Name:     doubt.FloodedStore,
 		Reason:   "the store got more requests than it could serve, and may still have been processing the backlog; lower the rate",
 		Guess:    true,
 		Unknown:  true,

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -144,19 +145,19 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 		return f.Done(0, "", "not a planned run")
 	}
 	if h.Meta.Lossy && total > 0 && !a.readBack { // no other check judges the answers of such a store
-		f.Doubt("nothing-read-back", "no read returned a value, so nothing shows that the store keeps any write")
+		f.Doubt(doubt.NothingReadBack, "no read returned a value, so nothing shows that the store keeps any write")
 	}
 	a.isolation.judge(f)
 	if h.Meta.Listed() {
 		return a.ofList(f, w)
 	}
-	f.Need("too-few-operations", history.Coverage{Name: "successful-operations", Needed: enoughOps, Got: total,
+	f.Need(doubt.TooFewOperations, history.Coverage{Name: "successful-operations", Needed: enoughOps, Got: total,
 		Gap: fmt.Sprintf("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)})
 	for _, kind := range a.tally.scarce(0) {
-		f.Doubt("too-few-of-a-kind", "only %d of %d %s operations succeeded", a.tally.ok[kind], a.tally.all[kind], kind)
+		f.Doubt(doubt.TooFewOfAKind, "only %d of %d %s operations succeeded", a.tally.ok[kind], a.tally.all[kind], kind)
 	}
 	if a.tally.onlyAborted() {
-		f.Doubt("too-few-of-a-kind", "all %d compare-and-swaps that were served were aborted, so none of them could be checked", a.tally.aborted)
+		f.Doubt(doubt.TooFewOfAKind, "all %d compare-and-swaps that were served were aborted, so none of them could be checked", a.tally.aborted)
 	}
 	for len(a.unmet) > 0 {
 		a.meet()
@@ -173,7 +174,7 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 // ofList judges a load that is a list of requests. It is as small as its author wanted, and its faults needn't meet a request.
 func (a *activity) ofList(f *check.Findings, w *check.Window) verdict.Result {
 	if a.tally.total == 0 {
-		f.Doubt("too-few-operations", "none of the listed requests succeeded")
+		f.Doubt(doubt.TooFewOperations, "none of the listed requests succeeded")
 	}
 	for _, fault := range a.unmet {
 		a.met[fault] = true
@@ -225,7 +226,7 @@ func faults(f *check.Findings, met map[*history.Fault]bool) {
 func failureOf(fault *history.Fault) string {
 	switch {
 	case len(fault.Nodes) == 0: // there was no leader, or the event that it waited for didn't come
-		return "fault-never-struck"
+		return doubt.FaultNeverStruck
 	case fault.HealFailed():
 		return "fault-not-healed"
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -126,10 +127,11 @@ func (p *progress) judge(f *check.Findings) (lost time.Duration) {
 	return lost
 }
 
-type doubt struct{ name, why string }
+// lull is a time with too few successes: the name of its doubt, and a sentence.
+type lull struct{ name, why string }
 
 // doubts returns the times with too few successes, apart from some periods that have an explanation.
-func (p *progress) doubts(explained []period) (all []doubt) {
+func (p *progress) doubts(explained []period) (all []lull) {
 	rest := []period{{p.h.Meta.RestStart, p.h.Meta.RestEnd}}
 	counted := func(from, to time.Duration) time.Duration {
 		return to - from - overlap(p.excused, from, to) - overlap(rest, from, to) - overlap(explained, from, to)
@@ -146,7 +148,7 @@ func (p *progress) doubts(explained []period) (all []doubt) {
 	}
 	if longest > electing*p.tempo {
 		why := fmt.Sprintf("no operation succeeded for %s from %s on, although a majority of the members could work", certificate.Ago(longest), p.h.When(since))
-		all = append(all, doubt{"no-service", why})
+		all = append(all, lull{doubt.NoService, why})
 	}
 	for _, phase := range []struct {
 		name  string
@@ -154,7 +156,7 @@ func (p *progress) doubts(explained []period) (all []doubt) {
 	}{{"quiet", lasting * p.tempo}, {"faulty", p.failoverTime()}, {"recovery", recovering * p.tempo}} {
 		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit+p.timeForEnough() && n < enoughInPhase {
 			why := fmt.Sprintf("only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
-			all = append(all, doubt{"idle-phase", why})
+			all = append(all, lull{doubt.IdlePhase, why})
 		}
 	}
 	return all

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -47,7 +48,7 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 	if gap := gapOf(h, history.CoversStatus, m.Nodes...); gap != "" {
 		f.Doubt("unreadable-status", "%s", gap)
 	} else if !found {
-		f.Doubt("not-recovered", "%s", last.unexplained(m.Nodes))
+		f.Doubt(doubt.NotRecovered, "%s", last.unexplained(m.Nodes))
 	}
 	return f.Done(len(h.Statuses), "", "")
 }

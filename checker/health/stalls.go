@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -163,7 +164,7 @@ func (j *stallJudge) judgeBrief(f *check.Findings) {
 	for _, silence := range j.brief.silences {
 		found := j.clusterStall(j.brief, "request", silence)
 		if found != nil && found.finding.At-found.finding.From < j.cluster.shortest {
-			f.Doubt("unknown-election-timeout", "%s; without election-timeout, it isn't known whether that is too long", found.why)
+			f.Doubt(doubt.UnknownElectionTimeout, "%s; without election-timeout, it isn't known whether that is too long", found.why)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -67,11 +68,11 @@ func (d *durable) gone(name string, k *finalKey) bool {
 func (d *durable) Result(context.Context, *check.Window) verdict.Result {
 	d.judgeKeys(func(string, *finalKey) bool { return true })
 	for _, node := range slices.Sorted(maps.Keys(d.unread)) { // it may have lost anything
-		d.Need("missing-final-reads", history.Coverage{Name: "final-reads", Node: node, Needed: d.named, Got: d.named - d.unread[node],
+		d.Need(doubt.MissingFinalReads, history.Coverage{Name: "final-reads", Node: node, Needed: d.named, Got: d.named - d.unread[node],
 			Gap: fmt.Sprintf("%d of %d keys were not read at the end through %s", d.unread[node], d.named, node)})
 	}
 	if len(d.unread) == 0 && d.acked > 0 {
-		d.Need("missing-final-reads", history.Coverage{Name: "final-reads", Needed: d.named, Got: d.named})
+		d.Need(doubt.MissingFinalReads, history.Coverage{Name: "final-reads", Needed: d.named, Got: d.named})
 	}
 	res := d.Done(d.acked, fmt.Sprintf("%s accounted for: %s", verdict.Count(d.acked, "acknowledged write"), verdict.Count(d.reads, "final read")), "no write was acknowledged")
 	res.Keys = d.named

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program"
@@ -40,7 +41,7 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		checkReplies(f, e)
 	}
 	if h.Meta.Programmed() && answered+expected == 0 {
-		f.Doubt("too-few-operations", "none of the program's requests succeeded")
+		f.Doubt(doubt.TooFewOperations, "none of the program's requests succeeded")
 	}
 	for _, fault := range h.Faults {
 		if h.Meta.Programmed() && !fault.TookEffect && fault.Error == "" { // an error has already ended the program

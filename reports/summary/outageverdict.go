@@ -3,8 +3,7 @@ package summary
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -12,25 +11,11 @@ import (
 
 // An outage leaves the checks with little evidence, but it is also a measurement. This file lets a claim about that measurement decide the run.
 
-var (
-	// silenceDoubts are those of the check "activity" for a run that has enough operations, but none for a long time.
-	silenceDoubts = []string{"no-service", "idle-phase"}
-	// serviceDoubts are all the reasons for which a check is unknown if the store fails its requests.
-	serviceDoubts = append([]string{
-		"too-few-operations", "too-few-of-a-kind", "nothing-read-back", "missing-final-reads", "unknown-election-timeout", "not-recovered",
-		"fault-never-struck", "large-store", "lossy-store", "slow-starter", "flooded-store",
-		excuse.SplitVotes, excuse.Overloaded, excuse.BusyMember, excuse.DamagedMember,
-	}, silenceDoubts...)
-)
-
 // outageExplainsGaps reports whether the store fell silent or failed a tenth of some operations, and a check lacks evidence for that reason.
 // Other checks may then be unknown, too, because unknown outcomes make them expensive. It is false if Whitewater may have caused the outage in
 // a way that the user didn't ask for.
 func (s *Summary) outageExplainsGaps(h *history.History) bool {
-	lacksService := slices.ContainsFunc(s.Checks, func(r checker.Result) bool {
-		return r.Verdict == checker.Unknown && slices.Contains(serviceDoubts, r.Doubt)
-	})
-	if !lacksService {
+	if !slices.ContainsFunc(s.Checks, health.LacksService) {
 		return false
 	}
 	unhealed := slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayRemain() })
@@ -47,21 +32,17 @@ func (s *Summary) outageExplainsGaps(h *history.History) bool {
 
 // acceptClaimedOutage passes the check "activity" if its only doubt is an outage that has ended, and is within a limit that the user has set.
 func (s *Summary) acceptClaimedOutage(facts claims.Facts) {
-	check := slices.IndexFunc(s.Checks, func(r checker.Result) bool {
-		onlySilence := slices.Contains(silenceDoubts, r.Doubt) && !slices.ContainsFunc(r.Coverage, history.Coverage.Blocks)
-		return r.Checker == "activity" && r.Verdict == checker.Unknown && onlySilence
-	})
 	limit := slices.IndexFunc(s.Claims, func(c claims.Judged) bool {
 		return c.Verdict == claims.Met && c.Metric.Gap && c.Holds(0) && c.Holds(float64(s.silence.Length()))
 	})
-	if check < 0 || limit < 0 || s.silence.Length() == 0 || s.silence.To >= s.loadEnd() {
+	if limit < 0 || s.silence.Length() == 0 || s.silence.To >= s.loadEnd() {
 		return
 	}
-	s.Checks = slices.Clone(s.Checks)
-	r := &s.Checks[check]
-	r.Details = append([]string{r.Why}, r.Details...)
-	r.Verdict, r.Doubt, r.Why = checker.Pass, "", "the outage is within the limit of the claim "+s.Claims[limit].Expr
-	facts.Checks = s.Checks
+	checks, accepted := health.AcceptOutage(s.Checks, "the outage is within the limit of the claim "+s.Claims[limit].Expr)
+	if !accepted {
+		return
+	}
+	s.Checks, facts.Checks = checks, checks
 	for i, c := range s.Claims {
 		if c.Unit == claims.Truth {
 			s.Claims[i] = claims.Judge(c.Claim, facts, nil)
