@@ -167,7 +167,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if r, ok := s.mainRefusal(); ok {
 		s.Warnings = append(s.Warnings, r.String())
 	}
-	s.Warnings = slices.Concat(s.Warnings, s.withheld(), s.connectionWarnings())
+	s.Warnings = slices.Concat(s.Warnings, s.harmWarnings(h), s.withheld(), s.connectionWarnings())
 	if s.Meta.DeniedSince > s.Meta.LoadEnd { // the figures hold, but final reads are missing
 		s.Warnings = append(s.Warnings, credentialsExpired)
 	}
