@@ -7,6 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
+	"github.com/whitewater-kv/whitewater/internal/text/heldrate"
 )
 
 // rows is a list of objects with the same fields.
@@ -126,6 +127,8 @@ func mixes(to *[]MixChange) rows[MixChange] {
 // claims is the list of claims, each with its place in the file.
 type claims struct{ to *[]Claim }
 
+const heldRateComment = "# " + heldrate.Origin
+
 func (v claims) read(p *parser, n *yaml.Node) {
 	*v.to = nil
 	if n.Kind != yaml.SequenceNode {
@@ -134,9 +137,14 @@ func (v claims) read(p *parser, n *yaml.Node) {
 	}
 	for _, item := range n.Content {
 		item = resolve(item)
-		if p.isScalar(item, "claim") {
-			*v.to = append(*v.to, Claim{Expr: item.Value, File: p.file, Line: item.Line})
+		if !p.isScalar(item, "claim") {
+			continue
 		}
+		claim := Claim{Expr: item.Value, File: p.file, Line: item.Line}
+		if item.LineComment == heldRateComment {
+			claim.File, claim.Line = heldrate.Origin, 0
+		}
+		*v.to = append(*v.to, claim)
 	}
 }
 
@@ -145,7 +153,13 @@ func (v claims) write() *yaml.Node {
 	for _, c := range *v.to {
 		exprs = append(exprs, c.Expr)
 	}
-	return textList{&exprs}.write()
+	list := textList{&exprs}.write()
+	for i, c := range *v.to {
+		if c.File == heldrate.Origin {
+			list.Content[i].LineComment = heldRateComment
+		}
+	}
+	return list
 }
 
 func (v claims) form() string { return "list of claims" }

@@ -138,6 +138,7 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if shortage := checker.Shortage(h); shortage != "" { // it comes first, because it explains what else went wrong
 		opts.Environment = strings.TrimSuffix(shortage+"\n"+opts.Environment, "\n")
 	}
+	s.judgeHeldRate()
 	s.account(h)
 	_, blocked := s.blockingGap()
 	f := Findings{

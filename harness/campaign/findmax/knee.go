@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/heldrate"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -20,9 +21,6 @@ const (
 	maxSteps    = 16
 	maxUnclear  = 8 // it gives up if all rates up to this multiple of the highest one that was met are inconclusive
 )
-
-// heldShare is how much of a rate must be answered for it to count as held.
-const heldShare = .97
 
 // step is one rate that was tried.
 type step struct {
@@ -60,13 +58,6 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	}
 	missed := false
 	for _, c := range sum.Claims {
-		if c.Expr == heldClaim(rate).Expr && !c.Busy {
-			stated := c.Verdict
-			c.Verdict = held(sum, stated)
-			if c.Verdict == claims.Missed && stated != claims.Missed && sum.Exit != reports.ExitClaim {
-				st.Verdict, st.Reason = reports.Word(reports.ExitClaim), "the store did not keep up with the planned rate"
-			}
-		}
 		st.Met = st.Met && c.Verdict == claims.Met
 		missed = missed || c.Verdict == claims.Missed
 	}
@@ -74,8 +65,11 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	if gap := slices.IndexFunc(coverage, history.Coverage.Blocks); gap >= 0 && st.Met && !slices.Contains(sum.Allowed, "unknown") {
 		st.Met, st.Unchecked = false, coverage[gap].Gap
 	}
-	if st.Met && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Verdict != claims.Met }) {
-		st.Reason = "the store kept up with the planned rate"
+	if st.Met && sum.Exit == reports.ExitUnknown && len(sum.Checks) > 0 { // for example, no check had anything to check
+		st.Met, st.Unchecked = false, sum.Reason
+	}
+	if missed && sum.Exit == reports.ExitUnknown {
+		st.Reason = "a claim was missed, and the run couldn't be checked: " + sum.Reason
 	}
 	st.Unclear = !st.Met && !missed
 	if st.Unclear && slices.ContainsFunc(sum.Claims, func(c claims.Judged) bool { return c.Busy }) {
@@ -92,24 +86,9 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	}
 }
 
-// heldClaim is added to each run: a rate that is not held is not met, whatever else is claimed.
+// heldClaim is added to each run: a rate that is not held is not met, whatever else is claimed. The run decides it by the backlog.
 func heldClaim(rate float64) scenarios.Claim {
-	return scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %.6g/s", rate*heldShare)}
-}
-
-// held decides that claim by the backlog if it isn't met. Random arrivals make its interval wide and may fall short of the rate, and
-// neither says anything about the store.
-func held(sum *reports.Summary, verdict claims.Verdict) claims.Verdict {
-	flow := sum.Latency.Flow(latency.All, latency.All)
-	switch trend := flow.Trend(); {
-	case verdict == claims.Met || trend.Due == 0 || len(flow.Seconds) < claims.Block:
-		return verdict
-	case trend.Answered >= heldShare*trend.Due:
-		return claims.Met
-	case sum.Limited() != "" || sum.Busy() != "":
-		return claims.Inconclusive
-	}
-	return claims.Missed
+	return scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %.6g/s", rate*heldrate.Share), File: heldrate.Origin}
 }
 
 // limited says why the lowest rate that wasn't met says nothing about the store, or returns "".

@@ -1,0 +1,43 @@
+package summary
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/whitewater-kv/whitewater/internal/text/heldrate"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// judgeHeldRate decides the claim that --find-max has added, so that a run's verdict is the one that the search uses.
+func (s *Summary) judgeHeldRate() {
+	fullLoad := cmp.Or(s.Meta.Shortage, cmp.Or(s.withheld()...)) == ""
+	for i := range s.Claims {
+		c := &s.Claims[i]
+		if c.File != heldrate.Origin {
+			continue
+		}
+		c.File = "" // reports would link to it
+		if fullLoad && !c.Busy {
+			s.decideByBacklog(c)
+		}
+	}
+}
+
+// decideByBacklog decides a claim about the planned rate if it isn't met. Random arrivals make its interval wide and may fall short of the
+// rate, and neither says anything about the store.
+func (s *Summary) decideByBacklog(c *claims.Judged) {
+	flow, stated := s.Latency.Flow(latency.All, latency.All), c.Verdict
+	switch trend := flow.Trend(); {
+	case stated == claims.Met || trend.Due == 0 || len(flow.Seconds) < claims.Block:
+	case trend.Answered >= heldrate.Share*trend.Due:
+		c.Verdict, c.Why, c.Limited = claims.Met, "the store kept up with the planned rate", false
+	case s.Limited() != "" || s.Busy() != "":
+		c.Verdict, c.Why = claims.Inconclusive, cmp.Or(s.Limited(), s.Busy())
+	case stated != claims.Missed:
+		c.Verdict, c.Why, c.Limited = claims.Missed, "the store did not keep up with the planned rate", false
+	}
+	if c.Verdict != stated {
+		c.Lo, c.Hi, c.Longer = math.NaN(), math.NaN(), 0 // the verdict doesn't rest on the interval
+	}
+}
