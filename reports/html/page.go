@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
@@ -23,6 +24,7 @@ type page struct {
 	TimelineData template.JS
 	Cause        *causeView
 	Tested       []string
+	Gaps         []history.Coverage // those beside the verdict; the coverage record has all of them
 	Overview     overview
 	Facts        []fact
 	Lines        []summary.Scope // what was measured and observed
@@ -89,6 +91,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	p.Tested, p.Facts, p.Cause = tested(s), facts(s), newCauseView(s.Cause)
 	p.Overview = newOverview(s, folder)
 	p.Lines = append(s.Scope(), s.Observed()...)
+	p.Gaps = briefGaps(s)
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {
 			continue
@@ -322,4 +325,10 @@ func leaders(s *summary.Summary) string {
 // linked reports whether a file is worth a link: what a browser shows.
 func linked(name string) bool {
 	return slices.Contains([]string{".html", ".svg", ".json", ".md", ".txt", ".csv", ".xml", ".yaml", ".log", ".prom", ".hgrm", ".jsonl"}, path.Ext(name))
+}
+
+// briefGaps returns the entries of the coverage record that summary.BriefUntested lists.
+func briefGaps(s *summary.Summary) []history.Coverage {
+	brief := summary.BriefUntested(s)
+	return slices.DeleteFunc(s.Coverage(), func(c history.Coverage) bool { return !slices.Contains(brief, c.Subject()+": "+c.Gap) })
 }
