@@ -205,5 +205,8 @@ func (r *Runner) checkClaimsApply(s *scenarios.Scenario) error {
 			return failure.Usagef("the claim %q would count the requests that load.give-up cancels; set that to 0, or use fail_rate", c.Expr)
 		}
 	}
-	return nil
+	if !r.knowsMembers(s) {
+		return nil
+	}
+	return CheckClaimedMembers(s, s.Target.Nodes)
 }

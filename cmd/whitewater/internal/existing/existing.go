@@ -67,6 +67,13 @@ func (e *Cluster) Use(s *scenarios.Scenario, described *target.Store, generators
 	if err != nil {
 		return failure.Usagef("--endpoints: %w", err)
 	}
+	size := len(access.Endpoints)
+	if s.Load.TargetLeader {
+		size++ // the leader is added if it isn't among the endpoints
+	}
+	if err := runner.CheckClaimedMembers(s, size); err != nil {
+		return err
+	}
 	if described == nil || described.API == target.EtcdAPI {
 		err = e.useEtcd(s, described, access, generators)
 	} else {
