@@ -8,10 +8,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 
 // Parse parses a scenario file. Missing fields have the values of Default. The error is an *Error with every problem of
@@ -117,22 +118,14 @@ func (p *parser) document(data []byte) *yaml.Node {
 	if err == nil || errors.Is(err, io.EOF) {
 		err = errors.New("the file is empty")
 	}
-	p.problems = append(p.problems, syntax(err))
+	p.syntax(err)
 	return nil
 }
 
-var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?(.*)`)
-
-// syntax converts an error of the YAML library to a problem with its place.
-func syntax(err error) Problem {
-	line, what := 1, err.Error()
-	if m := yamlLine.FindStringSubmatch(what); m != nil {
-		what = m[2]
-		if m[1] != "" {
-			line, _ = strconv.Atoi(m[1])
-		}
-	}
-	return Problem{Line: line, Col: 1, What: what}
+// syntax adds an error of the YAML library as a problem with its place.
+func (p *parser) syntax(err error) {
+	line, what := yamlfile.Explain(strings.Join(p.lines, "\n"), err)
+	p.problems = append(p.problems, Problem{Line: line, Col: 1, What: what})
 }
 
 // resolve follows an alias.

@@ -45,7 +45,7 @@ func (p *parser) firstDocument(data []byte) *yaml.Node {
 	var doc yaml.Node
 	err := yaml.NewDecoder(strings.NewReader(string(data))).Decode(&doc)
 	if err != nil && !errors.Is(err, io.EOF) {
-		p.problems = append(p.problems, syntax(err))
+		p.syntax(err)
 	}
 	if err != nil || len(doc.Content) == 0 {
 		return nil

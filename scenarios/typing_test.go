@@ -30,3 +30,28 @@ func TestAsTyped(t *testing.T) {
 		}
 	}
 }
+
+// Text that was pasted from a page or a chat gets one error, with the line and the remedy.
+func TestPastedText(t *testing.T) {
+	const fence, tab = "this line is a Markdown code fence", "this line is indented with a tab"
+	for text, want := range map[string]string{
+		"```yaml\nversion: 1\n```\n":                       ":1:1: " + fence,
+		"Try this:\n\n```yaml\nversion: 1\n```\n":          ":3:1: " + fence,
+		"version: 1\r\n```\r\n":                            ":2:1: " + fence,
+		"\n  ```\n  version: 1\n":                          ":2:1: " + fence,
+		"\tversion: 1\n":                                   ":1:1: " + tab,
+		"version: 1\nload:\n\trate: 5/s\n":                 ":3:1: " + tab,
+		"version: 1\nload:\n  rate: 5/s\n\tclients: 2\n":   ":4:1: " + tab,
+		"version: 1\ndoc: |\n\ttext\n":                     ":3:1: " + tab,
+		"version: 1\nclaims:\n-\tread.p99 < 1s\n":          ":3:1: " + tab,
+		"version: 1\ndoc: |\n  ```\n  \tcode\nname: @me\n": ":5:1: a value that starts with @",
+	} {
+		_, ofScenario := Parse("s.yaml", []byte(text), known)
+		_, ofTarget := ParseTarget("s.yaml", []byte(text), known)
+		for _, err := range []error{ofScenario, ofTarget} {
+			if err == nil || !strings.Contains(err.Error(), want) || strings.Count(err.Error(), "s.yaml") != 1 {
+				t.Errorf("%q: %v, want %s", text, err, want)
+			}
+		}
+	}
+}

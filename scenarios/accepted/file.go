@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 
 // BuiltIn returns the entries for the bugs of docs/FOUND.md that current releases still have.
@@ -61,7 +62,8 @@ func Parse(file string, data []byte) (entries []Entry, err error) {
 		if err := documents.Decode(&document); errors.Is(err, io.EOF) {
 			return entries, nil
 		} else if err != nil {
-			return nil, fmt.Errorf("%s: %s", file, strings.TrimPrefix(err.Error(), "yaml: "))
+			line, message := yamlfile.Explain(string(data), err)
+			return nil, fmt.Errorf("%s: line %d: %s", file, line, message)
 		}
 		list := document.Content[0]
 		if list.Kind != yaml.SequenceNode && list.Tag != "!!null" {
