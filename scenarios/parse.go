@@ -39,10 +39,12 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 	}
 	s.restoreHunted()
 	if s.Name == "" {
-		s.Name = notInName.ReplaceAllString(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), "-")
+		s.Name = nameOfFile(file)
 	}
 	if !nameForm.MatchString(s.Name) {
 		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, because it is used as a directory name", s.Name))
+	} else if len(s.Name) > maxNameBytes {
+		p.problem(p.closest("name", root), fmt.Sprintf("name %q: it is longer than %d bytes, and is used as a directory name", s.Name, maxNameBytes))
 	}
 	return s, p.err()
 }
@@ -61,10 +63,25 @@ func (s *Scenario) restoreHunted() {
 
 const formatVersion = "version"
 
-// notInName matches characters that a file name may have, but not the name of a scenario.
-var notInName = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
+var (
+	// notInName and notInUnicodeName match the characters that are replaced when a name is derived from that of a file.
+	notInName        = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
+	notInUnicodeName = regexp.MustCompile(`[^\pL\pM\pN._-]+`)
+	nameForm         = regexp.MustCompile(`^[\pL\pN][\pL\pM\pN._-]{0,79}$`)
+)
 
-var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,79}$`)
+// maxNameBytes leaves room for what is added to a scenario's name in file names, which may have 255 bytes.
+const maxNameBytes = 150
+
+// nameOfFile returns the name of a scenario that has none of its own. It prefers the ASCII form, under which stored runs and baselines
+// know the scenario.
+func nameOfFile(file string) string {
+	base := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
+	if name := notInName.ReplaceAllString(base, "-"); nameForm.MatchString(name) {
+		return name
+	}
+	return notInUnicodeName.ReplaceAllString(base, "-")
+}
 
 // YAML returns the scenario with all fields. Parse gives the same scenario again.
 func (s *Scenario) YAML() []byte { return encode(table(s, Names{}).write()) }

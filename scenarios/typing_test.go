@@ -55,3 +55,20 @@ func TestPastedText(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesInAnyScript(t *testing.T) {
+	for _, test := range []struct{ file, name, want string }{
+		{"s.yaml", "读写-1", "读写-1"},
+		{"s.yaml", "größe", "größe"},
+		{"读 写.yaml", "", "读-写"},
+		{"café.yaml", "", "caf-"},
+		{"s.yaml", "读/写", ""},
+		{"s.yaml", "a\u202eb", ""},
+		{"s.yaml", strings.Repeat("读", 51), ""},
+	} {
+		s, err := Parse(test.file, []byte("version: 1\nname: '"+test.name+"'\n"), known)
+		if (err != nil) != (test.want == "") || err == nil && s.Name != test.want {
+			t.Errorf("%+v: got %+v, %v", test, s, err)
+		}
+	}
+}

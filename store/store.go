@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unicode"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -98,7 +99,7 @@ func makeFolder(parent string, began time.Time) (*Run, error) {
 // folderName makes any scenario's name one that a folder can have, and that is no link's.
 func folderName(scenario string) string {
 	name := strings.Map(func(c rune) rune {
-		if c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || strings.ContainsRune("._-", c) {
+		if unicode.In(c, unicode.Letter, unicode.Mark, unicode.Number) || strings.ContainsRune("._-", c) {
 			return c
 		}
 		return '-'

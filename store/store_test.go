@@ -282,7 +282,7 @@ func TestCreateErrors(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "not a directory; choose another directory with --store") {
 		t.Errorf("created in a file: %v", err)
 	}
-	for scenario, want := range map[string]string{"a b/c": "a-b-c", "../x": "-x", "": "run", "latest": "latest-run", ".hidden": "hidden"} {
+	for scenario, want := range map[string]string{"a b/c": "a-b-c", "../x": "-x", "": "run", "latest": "latest-run", ".hidden": "hidden", "读/写": "读-写"} {
 		want = strings.TrimLeft(want, "-")
 		if got := folderName(scenario); got != want {
 			t.Errorf("the folder of %q is %q, want %q", scenario, got, want)
