@@ -69,8 +69,5 @@ func (v timedFaults) read(p *parser, n *yaml.Node) {
 	for i := range *v.to {
 		step := &(*v.to)[i]
 		step.Do, step.Shape = faultnames.Resolve(step.Do, step.Shape)
-		if !has(resolve(n.Content[i]), "for") {
-			step.For = faultnames.DefaultLength
-		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 // rows is a list of objects with the same fields.
 type rows[T any] struct {
 	to       *[]T
+	defaults T      // of an item's fields
 	kind     string // for the documentation: "list of steps"
 	example  string
 	fields   func(*T) object
@@ -26,7 +27,7 @@ func (v rows[T]) read(p *parser, n *yaml.Node) {
 		return
 	}
 	for _, item := range n.Content {
-		var row T
+		row := v.defaults
 		item = resolve(item)
 		v.fields(&row).read(p, item)
 		for _, name := range v.required {
@@ -63,19 +64,19 @@ func (v rows[T]) write() *yaml.Node {
 
 func (v rows[T]) form() string { return v.kind }
 
-// row returns the fields of one item.
-func (v rows[T]) row() object { return v.fields(new(T)) }
+// row returns the fields of one item, with their defaults.
+func (v rows[T]) row() object { return v.fields(&v.defaults) }
 
 // steps is the list of faults at fixed times.
 func steps(to *[]Step, faults []string) rows[Step] {
-	return rows[Step]{to, "list of steps", "{ t: 20s, do: kill, target: leader, for: 4s }", func(s *Step) object {
+	return rows[Step]{to, Step{For: faultnames.DefaultLength}, "list of steps", "{ t: 20s, do: kill, target: leader, for: 4s }", func(s *Step) object {
 		return object{
 			{"t", "when the fault starts, counted from the start of the load", duration(&s.T)},
 			{"do", "name of the fault", choice{&s.Do, faultnames.WithAliases(faults)}},
 			{"target", "members to target: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
 			{"shape", "variant of the fault, or its amount: one-way, 35ms..55ms, slow=20ms (docs/FAULTS.md#your-own-numbers)", text{&s.Shape}},
 			{"on", "event that triggers the fault: new-leader, saved, a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/SCHEDULES.md#faults-at-events)", text{&s.On}},
-			{"for", "how long the fault lasts; for run, the time limit of its command; default: 3s", duration(&s.For)},
+			{"for", "how long the fault lasts; for run, the time limit of its command", duration(&s.For)},
 			{"command", "shell command for the `run` fault (docs/REHEARSALS.md#your-own-commands)", text{&s.Command}},
 			{"provoke", "treat the fault like a random one: its targets may get no load, and it may last longer (docs/FAULTS.md#what-whitewater-adds)", optional{boolean{&s.Provoke}, s.Provoke}},
 			{"storm", "make the fault a storm step, which may overlap other storm steps (docs/STORMS.md#steps)", optional{boolean{&s.Storm}, s.Storm}},
@@ -106,7 +107,7 @@ func (v stepTarget) form() string { return "name or list" }
 
 // stages is the list of changes of the load's rate.
 func stages(to *[]Stage) rows[Stage] {
-	return rows[Stage]{to, "list of stages", "{ for: 30s, rate: 1000/s }", func(s *Stage) object {
+	return rows[Stage]{to, Stage{}, "list of stages", "{ for: 30s, rate: 1000/s }", func(s *Stage) object {
 		return object{
 			{"for", "duration of the ramp; 0s = change the rate immediately", duration(&s.For)},
 			{"rate", "rate at the end of the stage", rate(&s.Rate)},
@@ -116,7 +117,7 @@ func stages(to *[]Stage) rows[Stage] {
 
 // mixes is the list of changes of the load's mix.
 func mixes(to *[]MixChange) rows[MixChange] {
-	return rows[MixChange]{to, "list of mixes", "{ t: 10s, mix: { write: 1 } }", func(c *MixChange) object {
+	return rows[MixChange]{to, MixChange{}, "list of mixes", "{ t: 10s, mix: { write: 1 } }", func(c *MixChange) object {
 		return object{
 			{"t", "when the mix changes, counted from the start of the load", duration(&c.T)},
 			{"mix", "relative weights of the operation types from then on", weights{numbers(&c.Mix)}},

@@ -24,7 +24,7 @@ type Site struct {
 
 // sites is the list of sites.
 func sites(to *[]Site) rows[Site] {
-	return rows[Site]{to, "list of sites", "{ name: west, members: [n3], rtt: { east: 35ms..55ms } }", func(s *Site) object {
+	return rows[Site]{to, Site{}, "list of sites", "{ name: west, members: [n3], rtt: { east: 35ms..55ms } }", func(s *Site) object {
 		return object{
 			{"name", "name of the site; faults can target it as site=NAME", text{&s.Name}},
 			{"members", "members in the site, such as [n1, n2]", optional{wordList{&s.Members, "member", nil}, len(s.Members) > 0}},

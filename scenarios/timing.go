@@ -117,7 +117,7 @@ func disturbancesTable(d *Disturbances) object {
 	return object{
 		{"calm", "inject no pauses, message delays, or slow fsyncs, except those listed here", optional{boolean{&d.Calm}, d.Calm}},
 		{"races", "look for data races, by pausing goroutines just before they access memory that others use", optional{boolean{&d.Races}, d.Races}},
-		{"slow", "call sites in the store's code at which goroutines pause", rows[SlowPlace]{&d.Slow, "list of places", example, func(p *SlowPlace) object {
+		{"slow", "call sites in the store's code at which goroutines pause", rows[SlowPlace]{&d.Slow, SlowPlace{}, "list of places", example, func(p *SlowPlace) object {
 			return object{
 				{"function", "the function, with the import path of its package", text{&p.Function}},
 				{"file", "the function's source file, for information only", text{&p.File}},
@@ -132,7 +132,7 @@ func disturbancesTable(d *Disturbances) object {
 }
 
 func holdRows(all *[]Hold) rows[Hold] {
-	return rows[Hold]{all, "list of accesses", "{ function: main.(*store).size, line: 90, pause: 1s }", func(h *Hold) object {
+	return rows[Hold]{all, Hold{}, "list of accesses", "{ function: main.(*store).size, line: 90, pause: 1s }", func(h *Hold) object {
 		return object{
 			{"function", "the function, with the import path of its package", text{&h.Function}},
 			{"line", "the line with the access", integer(&h.Line)},
