@@ -15,12 +15,12 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 
 // IsTargetFile reports whether the name of a target is the path of a file that describes one, or stands for such a file.
 func IsTargetFile(name string) bool {
-	extension := strings.ToLower(filepath.Ext(name))
-	return extension == ".yaml" || extension == ".yml" || strings.HasPrefix(name, MaelstromPrefix)
+	return yamlfile.HasExtension(name) || strings.HasPrefix(name, MaelstromPrefix)
 }
 
 // targetName is the name of a driver, or the path of a target file.

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/results"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -34,7 +35,7 @@ type Store struct {
 const (
 	schema      = "whitewater/hunt/1"
 	huntsFolder = "hunts"
-	stateFile   = "hunt.json"
+	stateFile   = results.HuntFile
 	pageFile    = "findings.html"
 )
 

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign/internal/results"
+	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -52,22 +54,18 @@ func yamlFiles(dir string, visited map[string]bool) (paths []string, err error) 
 		return nil, err
 	}
 	for _, entry := range entries {
-		extension, path := strings.ToLower(filepath.Ext(entry.Name())), filepath.Join(dir, entry.Name())
+		path := filepath.Join(dir, entry.Name())
 		switch info, err := os.Stat(path); {
-		case strings.HasPrefix(entry.Name(), "."), isStoredResult(path):
+		case strings.HasPrefix(entry.Name(), "."), results.IsStored(path):
 		case err == nil && info.IsDir():
 			below, err := yamlFiles(path, visited)
 			if err != nil {
 				return nil, err
 			}
 			paths = append(paths, below...)
-		case extension == ".yaml" || extension == ".yml":
+		case yamlfile.HasExtension(path):
 			paths = append(paths, path)
 		}
 	}
 	return paths, nil
-}
-
-func isStoredResult(dir string) bool {
-	return exists(filepath.Join(dir, "verdict.json")) || exists(filepath.Join(dir, "hunt.json"))
 }

@@ -2,11 +2,18 @@
 package yamlfile
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 )
+
+// HasExtension reports whether a path ends in .yaml or .yml, in any case.
+func HasExtension(path string) bool {
+	extension := strings.ToLower(filepath.Ext(path))
+	return extension == ".yaml" || extension == ".yml"
+}
 
 var (
 	parserError = regexp.MustCompile(`^yaml: (?:line (\d+): )?(.*)`)

@@ -1,0 +1,21 @@
+// Package results recognizes the directories in which runs and hunts are stored.
+package results
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// HuntFile has the state of a hunt, in its directory.
+const HuntFile = "hunt.json"
+
+// IsStored reports whether a directory is that of a run or a hunt.
+func IsStored(dir string) bool {
+	return slices.ContainsFunc([]string{store.VerdictFile, HuntFile}, func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	})
+}
