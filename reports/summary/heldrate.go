@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"math"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/text/heldrate"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -28,12 +29,16 @@ func (s *Summary) judgeHeldRate() {
 // rate, and neither says anything about the store.
 func (s *Summary) decideByBacklog(c *claims.Judged) {
 	flow, stated := s.Latency.Flow(latency.All, latency.All), c.Verdict
-	switch trend := flow.Trend(); {
+	trend, start := flow.Trend(), s.Latency.Start
+	d := s.delays.During(start+time.Duration(trend.From)*time.Second, start+time.Duration(trend.To)*time.Second)
+	switch {
 	case stated == claims.Met || trend.Due == 0 || len(flow.Seconds) < claims.Block:
 	case trend.Answered >= heldrate.Share*trend.Due:
 		c.Verdict, c.Why, c.Limited = claims.Met, "the store kept up with the planned rate", false
-	case s.Limited() != "" || s.Busy() != "":
-		c.Verdict, c.Why = claims.Inconclusive, cmp.Or(s.Limited(), s.Busy())
+	case s.Limited() != "":
+		c.Verdict, c.Why = claims.Inconclusive, s.Limited()
+	case trend.Answered >= heldrate.Share*trend.Due*(1-d.Share(d.Member)):
+		c.Verdict, c.Why, c.Busy = claims.Inconclusive, machineBusy+claims.DescribeDelay(d), true
 	case stated != claims.Missed:
 		c.Verdict, c.Why, c.Limited = claims.Missed, "the store did not keep up with the planned rate", false
 	}

@@ -16,6 +16,8 @@ const (
 	stallLimit = .01 // that much decides a p99
 )
 
+const machineBusy = "the machine was busy: "
+
 // machineDelays returns the delays that can have affected the load, or nil if there were none.
 func (s *Summary) machineDelays(hasWrites bool) *delay.Record {
 	f := s.Fidelity
