@@ -167,13 +167,17 @@ func (s sample) quantile(q float64) func(weights []int64) float64 {
 	return func(weights []int64) float64 { return quantileOf(s.waits(weights), q) }
 }
 
-func quantileOf(waits []wait, q float64) float64 {
+// sortWaits sorts latencies in ascending order, and returns how many operations had them.
+func sortWaits(waits []wait) (total int64) {
 	slices.SortFunc(waits, func(a, b wait) int { return cmp.Compare(a.ns, b.ns) })
-	var total int64
 	for _, w := range waits {
 		total += w.count
 	}
-	rank := max(1, int64(math.Ceil(q*float64(total))))
+	return total
+}
+
+func quantileOf(waits []wait, q float64) float64 {
+	rank := max(1, int64(math.Ceil(q*float64(sortWaits(waits)))))
 	for _, w := range waits {
 		if rank -= w.count; rank <= 0 {
 			return w.ns

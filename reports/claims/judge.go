@@ -231,10 +231,10 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi float64) {
 	lo, hi = s.interval(statistic, parts(len(s.seconds)))
 	if j.final && j.Holds(lo) != j.Holds(hi) {
-		if best, missed := j.missedThroughout(s, statistic); missed && j.Holds(0) {
-			return best, hi
-		} else if missed {
-			return lo, best
+		if low, high, agree := j.unanimous(s, statistic); agree && high <= j.Limit {
+			return min(lo, low), high
+		} else if agree {
+			return low, max(hi, high)
 		}
 	}
 	margin := clearMargin
@@ -251,21 +251,18 @@ func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi flo
 	return lo, hi
 }
 
-// missedThroughout reports whether even the best of many short batches misses the claim, and returns a bound for the true value. Unlike
-// Student's interval, that doesn't get wider if some batches get worse.
-func (j *Judged) missedThroughout(s sample, statistic func([]int64) float64) (bound float64, missed bool) {
+// unanimous reports whether many short batches all meet the claim or all miss it, and returns their range. Unlike Student's interval, that
+// doesn't get wider on one side if some batches move to the other.
+func (j *Judged) unanimous(s sample, statistic func([]int64) float64) (lo, hi float64, agree bool) {
 	if len(s.seconds) < mostParts {
-		return 0, false
+		return 0, 0, false
 	}
 	batches := s.batches(statistic, mostParts)
 	if len(batches) < mostParts {
-		return 0, false
+		return 0, 0, false
 	}
-	bound = max(slices.Max(batches), j.Value)
-	if j.Holds(0) {
-		bound = min(slices.Min(batches), j.Value)
-	}
-	return bound, !j.Holds(bound)
+	lo, hi = min(slices.Min(batches), j.Value), max(slices.Max(batches), j.Value)
+	return lo, hi, j.Holds(lo) == j.Holds(hi)
 }
 
 // tooShort makes a claim inconclusive whose phase is too short to say how much it varies.

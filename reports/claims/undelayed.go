@@ -54,7 +54,7 @@ func (j *Judged) undelayed(f Facts) float64 {
 		if m.Quantile == 0 && !m.PerOp { // a mean
 			return j.Value * (1 - d.Share(d.Requests))
 		}
-		return max(0, float64(value-d.OfRequest(value, j.quantile())-j.lateness(f)))
+		return max(0, float64(value-d.OfRequest(value, j.quantile(), 1-j.quantile())-j.lateness(f)))
 	case m.Name == "mean":
 		return meanOf(j.undelayedLatencies(f))
 	}
@@ -120,12 +120,14 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 	for i, number := range numbers {
 		due := r.Start + time.Duration(number)*time.Second
 		brief := f.Delays.During(due-drainTime, due+step+drainTime)
-		for _, w := range bySecond[i] {
+		all, slower := sortWaits(bySecond[i]), int64(0)
+		for _, w := range slices.Backward(bySecond[i]) {
 			took, d := time.Duration(w.ns), brief
 			if took > drainTime {
 				d = f.Delays.During(due-drainTime, due+step+took)
 			}
-			added := d.OfRequest(took, j.quantile())
+			added := d.OfRequest(took, j.quantile(), float64(slower)/float64(all)*d.Share(step))
+			slower += w.count
 			undelayed = append(undelayed, wait{float64(max(0, took-added-queued[i]-late)), w.count})
 		}
 	}

@@ -99,8 +99,14 @@ func (in Interval) delay(cores int) Delay {
 func (d Delay) Share(lost time.Duration) float64 { return float64(lost) / float64(max(1, d.Span)) }
 
 // OfRequest returns the most that the machine may have added to a latency within the span. The slowest requests are those that happened to
-// wait longest, so it depends on the quantile that the latency stands for.
-func (d Delay) OfRequest(latency time.Duration, quantile float64) time.Duration {
-	waits := wakeupsPerRequest * min(tailFactor, .5/(1-quantile))
-	return min(latency, scale(latency, d.Share(d.Requests))+scale(d.Wakeup, waits)+stallsPerRequest*d.LongestStall)
+// wait longest, so it depends on the quantile that the latency stands for, and on the share of the span's requests that were slower.
+func (d Delay) OfRequest(latency time.Duration, quantile, slower float64) time.Duration {
+	added := scale(latency, d.Share(d.Requests)) + scale(d.Wakeup, wakeupsPerRequest*min(tailFactor, .5/(1-quantile)))
+	if slower <= d.Share(stallsPerRequest*d.Stalled+unprobed+latency) {
+		added += stallsPerRequest * d.LongestStall
+	}
+	return min(latency, added)
 }
+
+// unprobed is the time between two syncs of the disk probe, in which other requests may have met the same trouble.
+const unprobed = 100 * time.Millisecond
