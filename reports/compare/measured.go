@@ -16,11 +16,16 @@ import (
 // the runs rule out that it has become worse by these factors.
 const (
 	steadyResolution = 1.3 // rates and median latencies
+	driftResolution  = 1.5 // the same if one side ran entirely before the other
 	noisyResolution  = 1.8 // mean and tail latencies, errors, and times after faults
 )
 
 // evidentLevel is the p-value below which a change beyond the tolerance is never put down to noise.
 const evidentLevel = .005
+
+// noHintLevel is the p-value from which the runs don't even hint at a change. A gross regression then only has to be unlikely, because six
+// real runs rarely rule it out for a tail latency.
+const noHintLevel = .1
 
 // repeatedLooks is about how many independent tests it amounts to if runs are compared again after every pair.
 const repeatedLooks = 3
@@ -42,6 +47,7 @@ func (c *Comparison) compareTimes() {
 			continue
 		}
 		c.discountSampling(&row, m)
+		c.discountDelayedRuns(&row, m)
 		if min(len(row.Base), len(row.New)) < LeastRuns {
 			row.unbounded = row.Verdict == "worse" || row.Verdict == "undecided"
 			row.Verdict = "too few runs"
@@ -66,9 +72,16 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 		e = estimateChange(before, after, paired)
 	}
 	r.P = pValue(before, after, paired)
-	worstFactor := 1 + e.hi
 	if m.Higher { // from here on, more is worse
-		worstFactor, e = 1/(1+e.lo), estimate{-e.change, -e.hi, -e.lo}
+		e = e.mirrored()
+	}
+	worst := e.hi
+	if r.P >= noHintLevel || e.change <= 0 {
+		worst = e.likelyHi
+	}
+	worstFactor := 1 + worst
+	if m.Higher {
+		worstFactor = 1 / (1 - worst)
 	}
 	r.suspect = e.change > c.Tolerance
 	evident := r.suspect && r.P < evidentLevel
@@ -121,6 +134,17 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 	}
 }
 
+// discountDelayedRuns passes an undecided row if the runs that the machine didn't delay pass it, and are the majority.
+func (c *Comparison) discountDelayedRuns(r *Row, m metric) {
+	base, other := undisturbed(c.Base), undisturbed(c.New)
+	if r.Verdict != "undecided" || 2*len(base) <= len(c.Base) || 2*len(other) <= len(c.New) {
+		return
+	}
+	if calm, measured := c.measuredRow(m, base, other); measured && (calm.Verdict == "same" || calm.Verdict == "better") {
+		r.Verdict, r.noisy = "same", true
+	}
+}
+
 func atLeast(values []float64, floor float64) (raised []float64) {
 	for _, v := range values {
 		raised = append(raised, max(v, floor))
@@ -133,10 +157,12 @@ func (c *Comparison) resolution(m metric) float64 {
 	switch {
 	case c.strict:
 		return 0
-	case m.isSpeed() && (m.Unit == claims.Rate || m.Quantile == .5):
-		return steadyResolution
+	case !m.isSpeed() || m.Unit != claims.Rate && m.Quantile != .5:
+		return noisyResolution
+	case apart(c.Base, c.New):
+		return driftResolution
 	}
-	return noisyResolution
+	return steadyResolution
 }
 
 // requireSignificance divides the risk of a false alarm among the rows that could raise one (Bonferroni).

@@ -20,7 +20,18 @@ const (
 )
 
 // estimate is the relative change between two samples, with its confidence interval.
-type estimate struct{ change, lo, hi float64 }
+type estimate struct {
+	change, lo, hi float64
+	// likelyLo and likelyHi are bounds that each hold with the probability likely.
+	likelyLo, likelyHi float64
+}
+
+const likely = .8
+
+// mirrored returns the estimate of the opposite change.
+func (e estimate) mirrored() estimate {
+	return estimate{-e.change, -e.hi, -e.lo, -e.likelyHi, -e.likelyLo}
+}
 
 // estimateChange returns the ratio of the medians, less one, and its bootstrap interval. For pairs, it is the median of their ratios, in
 // which whatever slowed down both runs of a pair cancels out. The same figures always get the same interval, in any order.
@@ -37,8 +48,8 @@ func estimateChange(base, other []float64, paired bool) estimate {
 		draws[i] = ratio(resampledMedian(other, rng, counts), before) - 1
 	}
 	slices.Sort(draws)
-	tail := int((1 - confidence) / 2 * resamples)
-	return estimate{ratio(middle(other), middle(base)) - 1, draws[tail], draws[resamples-1-tail]}
+	tail, unlikely := int((1-confidence)/2*resamples), int((1-likely)*resamples)
+	return estimate{ratio(middle(other), middle(base)) - 1, draws[tail], draws[resamples-1-tail], draws[unlikely], draws[resamples-1-unlikely]}
 }
 
 // resampledMedian returns the median of a sample that is drawn with replacement. counts is scratch space.
