@@ -137,3 +137,25 @@ func TestLateStallOfReadsExcusesNoStallOfWrites(t *testing.T) {
 		}
 	}
 }
+
+// After a storm, an outage that is excused doesn't hide a later stall of writes.
+func TestAnExcusedStallHidesNoLaterOne(t *testing.T) {
+	run := stalledRun{
+		status: func(second int) string {
+			return fmt.Sprintf("up running leader=n1 term=2 rev=%d", min(second, 40)) // the store is merely overloaded at first
+		},
+		more: func(second int) string {
+			lines := lineAt(3, "fault 0 [1.2s 1.2s 2s 2s] storm all nodes=(n1 n2 n3) effects=(storms) took-effect")(second)
+			if second >= 40 {
+				lines += lineAt(40, "p0 n1 [40s 40.1s] put x 0 -> ok rev=2")(second) + readsUntil(1000)(second)
+			}
+			return lines
+		},
+	}
+	if got := run.check(t, 39); got.Verdict != Unknown {
+		t.Errorf("the first outage: %v", said(got))
+	}
+	if got := run.check(t, 100); got.Verdict != Fail || !strings.Contains(got.Why, "no write succeeded") {
+		t.Errorf("both outages: %v", said(got))
+	}
+}

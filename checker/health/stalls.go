@@ -98,9 +98,9 @@ func (s *stalls) judge(f *check.Findings, lim verdict.Limits) {
 		stalls: s, h: h, limits: lim, disturbed: disturbancesIn(h),
 		leadersKnown: slices.ContainsFunc(h.Statuses, func(s history.Status) bool { return s.Leader != "" }),
 	}
-	detected := j.judgeRequests(f)
+	detections := j.judgeRequests(f)
 	if s.writes != nil {
-		j.judgeWrites(f, detected)
+		j.judgeWrites(f, detections)
 	}
 	if s.brief != nil {
 		j.judgeBrief(f)
@@ -129,27 +129,28 @@ type stall struct {
 	members []history.NodeID
 }
 
-// judgeRequests files the stalls of all requests. It returns when the first one had lasted long enough to count, or Forever.
-func (j *stallJudge) judgeRequests(f *check.Findings) (detected time.Duration) {
-	detected = verdict.Forever
+// judgeRequests files the stalls of all requests. It returns when each had lasted long enough to count, in order.
+func (j *stallJudge) judgeRequests(f *check.Findings) (detections []time.Duration) {
 	find := func(silence period) *stall { return j.clusterStall(&j.cluster, "request", silence) }
 	j.cluster.endSilence(j.h.Meta.LoadEnd)
 	for _, silence := range j.cluster.silences {
 		if found := j.decisiveStall(&j.cluster, silence, find); found != nil {
 			found.file(f)
-			detected = min(detected, found.finding.From+j.cluster.shortest)
+			detections = append(detections, found.finding.From+j.cluster.shortest)
 		}
 	}
-	return detected
+	return detections
 }
 
-// judgeWrites files the stalls of writes. A stall of all requests takes their place from when it is detected, except for earlier violations.
-func (j *stallJudge) judgeWrites(f *check.Findings, detected time.Duration) {
+// judgeWrites files the stalls of writes. A stall of all requests within one takes its place from when it is detected, except for an
+// earlier violation.
+func (j *stallJudge) judgeWrites(f *check.Findings, detections []time.Duration) {
 	find := func(silence period) *stall { return j.clusterStall(j.writes, "write", silence) }
 	j.writes.endSilence(j.h.Meta.LoadEnd)
 	for _, silence := range j.writes.silences {
-		if silence.from >= detected {
-			return
+		detected := verdict.Forever
+		if next, _ := slices.BinarySearch(detections, silence.from); next < len(detections) && detections[next] <= silence.to {
+			detected = detections[next]
 		}
 		found := j.decisiveStall(j.writes, period{silence.from, min(silence.to, detected)}, find)
 		if found != nil && (detected == verdict.Forever || f.Failures == 0 && j.isViolation(found)) {
@@ -169,14 +170,18 @@ func (j *stallJudge) judgeBrief(f *check.Findings) {
 	}
 }
 
-// judgeMember files the first stall of a member during which the others served.
+// judgeMember files the stalls of a member during which the others served, up to the first violation.
 func (j *stallJudge) judgeMember(f *check.Findings, node history.NodeID) {
 	m := j.members[node]
 	find := func(silence period) *stall { return j.memberStall(node, silence) }
 	m.endSilence(j.h.Meta.LoadEnd)
 	for _, silence := range m.silences {
-		if found := j.decisiveStall(m, silence, find); found != nil {
-			found.file(f)
+		found := j.decisiveStall(m, silence, find)
+		if found == nil {
+			continue
+		}
+		found.file(f)
+		if j.isViolation(found) {
 			return
 		}
 	}
