@@ -21,7 +21,7 @@ type Client struct {
 	closed  bool
 }
 
-// Slot is the right to have one connection. Its holder must end it with Keep, Discard, Broke, Abandon, or Refused.
+// Slot is the right to have one connection. Its holder must end it with Keep, Discard, Broke, Unreachable, Abandon, or Refused.
 type Slot struct {
 	// Conn is nil if the holder has to dial, and then to set it.
 	Conn Conn
@@ -139,6 +139,7 @@ func (s *Slot) Keep(reusable bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	m.responses++
+	m.seemsDown, m.unproven = false, false
 	m.closesConnections = !reusable
 	m.dropOvertaken(s)
 	if p.UnderFaults {

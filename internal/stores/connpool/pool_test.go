@@ -189,3 +189,62 @@ func TestARefusalAfterTimeoutsDoesNotCollapseTheLimit(t *testing.T) {
 		t.Errorf("the limit is %d", pool.LearnedLimit())
 	}
 }
+
+// A link accepts connections for a dead member and closes them one by one, so those that are still open look like a crowd.
+func TestADeadMemberHasNoLimit(t *testing.T) {
+	for name, die := range map[string]func(*connpool.Slot){
+		"an established connection breaks": (*connpool.Slot).Broke,
+		"a dial is refused":                (*connpool.Slot).Unreachable,
+		"its only connection is closed":    func(s *connpool.Slot) { s.Refused(t.Context(), false) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var s server
+			pool := connpool.Pool{UnderFaults: true}
+			client := pool.Client("n1", "a", true)
+			die(s.take(t, client, 1)[0])
+			time.Sleep(2 * time.Second)
+			for _, slot := range s.take(t, client, 40) {
+				if ours := slot.Refused(t.Context(), false); ours || pool.LearnedLimit() > 0 {
+					t.Fatalf("%s: got %t and a limit of %d", name, ours, pool.LearnedLimit())
+				}
+			}
+
+			// After the restart, a real limit is learned.
+			keep(s.take(t, client, 1))
+			if ours := s.take(t, client, 41)[40].Refused(t.Context(), false); !ours || pool.LearnedLimit() != 30 {
+				t.Errorf("%s: after the restart, got %t and a limit of %d, want 30", name, ours, pool.LearnedLimit())
+			}
+		})
+	}
+}
+
+func TestALimitIsWithdrawnIfNoConnectionSurvives(t *testing.T) {
+	for _, underFaults := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			var s server
+			pool := connpool.Pool{UnderFaults: underFaults}
+			client := pool.Client("n1", "a", true)
+			for _, slot := range s.take(t, client, 20) {
+				slot.Refused(t.Context(), false)
+			}
+			if slots := s.take(t, client, 50); len(slots) != 50 || pool.LearnedLimit() > 0 {
+				t.Errorf("under faults: %t; got %d slots and a limit of %d", underFaults, len(slots), pool.LearnedLimit())
+			}
+		})
+	}
+}
+
+func TestAKillDoesNotLowerARealLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s server
+		pool := connpool.Pool{UnderFaults: true}
+		slots := s.take(t, pool.Client("n1", "a", true), 201)
+		slots[200].Refused(t.Context(), true)
+		slots[0].Broke()
+		for _, slot := range slots[1:200] {
+			if ours := slot.Refused(t.Context(), false); ours || pool.LearnedLimit() != 150 {
+				t.Fatalf("got %t and a limit of %d, want 150", ours, pool.LearnedLimit())
+			}
+		}
+	})
+}

@@ -28,6 +28,8 @@ type refusals struct {
 	namesLimit        bool      // it has said that it has too many connections
 	dropsConnections  bool      // it has closed a new connection while it had hardly any, like a load balancer with a dead backend
 	closesConnections bool      // its last response has closed the connection
+	seemsDown         bool      // it has shown a sign of a crash, and hasn't responded since
+	unproven          bool      // it hasn't responded since silent closes gave it a limit
 }
 
 // Broke is Discard for a connection that had worked, and that the member has closed without a response.
@@ -35,7 +37,27 @@ func (s *Slot) Broke() {
 	s.client.pool.mu.Lock()
 	s.client.member.brokeAt = time.Now()
 	s.client.pool.mu.Unlock()
-	s.Discard()
+	s.Unreachable()
+}
+
+// Unreachable is Discard for a slot that couldn't connect to its member.
+func (s *Slot) Unreachable() {
+	p, m := s.client.pool, s.client.member
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	s.close()
+	p.markDown(m)
+	m.serveNewest()
+}
+
+// markDown notes a sign that a member has crashed. Until it responds again, a silent close is no evidence of a limit: a proxy in front of
+// a dead member may hold any number of connections before it closes them. A limit that rests on such closes alone is withdrawn.
+func (p *Pool) markDown(m *member) {
+	m.seemsDown = true
+	if m.unproven {
+		m.unproven, m.limit, m.lowered = false, m.givenLimit, 0
+		p.publishLearned()
+	}
 }
 
 // Refused ends a slot whose new connection the member has closed, and reports whether the run's other connections are the reason. If so,
@@ -49,7 +71,15 @@ func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
 	defer m.serveOldest()
 	s.close()
 	m.namesLimit = m.namesLimit || explicit
-	if s.changed < m.lowered && m.limit > 0 { // it was counted as accepted when the limit was lowered
+	if explicit {
+		m.seemsDown, m.unproven = false, false
+	}
+	wasCounted := s.changed < m.lowered && m.limit > 0      // as accepted, when the limit was lowered
+	if wasCounted && m.unproven && m.accepted <= minCrowd { // the crowd hasn't survived after all
+		p.markDown(m)
+	}
+	followsRefusal := !m.seemsDown && time.Since(m.refusedAt) <= recent
+	if wasCounted && (explicit || followsRefusal) {
 		p.lower(m, m.accepted-1)
 		return true
 	}
@@ -57,20 +87,24 @@ func (s *Slot) Refused(ctx context.Context, explicit bool) bool {
 		m.dropsConnections, m.limit, m.lowered = true, m.givenLimit, 0
 		p.publishLearned()
 	}
-	if !m.isCrowded(explicit) {
+	if !p.blamesCrowd(m, explicit) {
 		return false
 	}
+	loweredBefore := m.lowered
 	m.suspects++
 	p.mu.Unlock()
 	_ = sleep.For(context.WithoutCancel(ctx), confirmationWait) // it can't fail
 	p.mu.Lock()
 	m.suspects--
 	m.closeIdle(func(idle *Slot) bool { return !idle.Conn.Reusable() })
-	if s.changed < m.lowered { // another refusal has lowered the limit in the meantime
-		return true
+	if m.lowered > loweredBefore { // another refusal has lowered the limit in the meantime
+		return explicit || !m.seemsDown
 	}
-	if !m.isCrowded(explicit) {
+	if !p.blamesCrowd(m, explicit) {
 		return false
+	}
+	if m.lowered == 0 {
+		m.unproven = !m.namesLimit
 	}
 	m.lowered, m.refusedAt = p.tick(), time.Now()
 	p.lower(m, m.open)
@@ -87,11 +121,21 @@ func (p *Pool) lower(m *member, accepted int) {
 	m.closeIdle(func(*Slot) bool { return m.open > m.limit })
 }
 
+// blamesCrowd reports whether the member's other connections explain a refusal. A silent close among few connections marks it as down.
+func (p *Pool) blamesCrowd(m *member, explicit bool) bool {
+	if !explicit && m.open < minCrowd {
+		p.markDown(m)
+	}
+	return m.isCrowded(explicit)
+}
+
 func (m *member) isCrowded(explicit bool) bool {
 	if explicit {
 		return m.open > 0
 	}
-	return m.open >= minCrowd && !m.closesConnections && !m.dropsConnections && time.Since(m.brokeAt) > recent
+	isServing := !m.seemsDown && time.Since(m.brokeAt) > recent
+	keepsConnections := !m.closesConnections && !m.dropsConnections
+	return m.open >= minCrowd && isServing && keepsConnections
 }
 
 // forgetUnneededLimit lifts a learned limit once requests no longer wait for it.

@@ -101,10 +101,14 @@ func (all *connections) connect(ctx context.Context, slot *connpool.Slot) (*conn
 	conn, err := all.dialer.Dial(ctx)
 	if err != nil {
 		why := dialFailure(err)
-		if why == NoConnection && errors.Is(err, dialer.ErrHandshake) && ctx.Err() == nil {
+		switch {
+		case why != NoConnection || ctx.Err() != nil:
+			slot.Discard()
+		case errors.Is(err, dialer.ErrHandshake):
 			return nil, refusal(ctx, slot, why)
+		default:
+			slot.Unreachable()
 		}
-		slot.Discard()
 		return nil, why
 	}
 	c := &connection{Conn: conn}
