@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
@@ -106,6 +107,55 @@ func TestInconclusiveRatesAreNotMissed(t *testing.T) {
 		})
 		if o.Exit != test.exit || !strings.Contains(o.Text, test.says) {
 			t.Errorf("%+v: exit code %d, %s", test, o.Exit, o.Text)
+		}
+	}
+}
+
+// closeToLimit is a claim that has plenty of samples, and whose value is too close to its threshold.
+var closeToLimit = claims.Judged{N: 200_000, Why: "the confidence interval includes the threshold", Longer: 235 * time.Second}
+
+func TestSearchGoesDownFromAnInconclusiveFirstRate(t *testing.T) {
+	for _, test := range []struct {
+		metUpTo, missedFrom float64
+		exit                int
+		says                string
+	}{
+		{75, 150, reports.ExitPass, "met up to 75/s, inconclusive at 78/s, and missed at 200/s"},
+		{50, 1e9, reports.ExitUnknown, "met at 50/s, and inconclusive above that"},
+		{0, 1e9, reports.ExitUnknown, "inconclusive from 100/s down to 12/s: the confidence interval includes the threshold"},
+	} {
+		o, k := find(t, func(rate float64, sum *reports.Summary) {
+			if rate >= test.missedFrom {
+				sum.Claims[0].Verdict = claims.Missed
+			} else if rate > test.metUpTo {
+				sum.Claims[0] = closeToLimit
+			}
+		})
+		if o.Exit != test.exit || !strings.Contains(o.Text, test.says) {
+			t.Errorf("%+v: exit code %d, %s", test, o.Exit, o.Text)
+		}
+		tried := map[float64]bool{}
+		for _, s := range k.Steps {
+			if tried[s.Rate] {
+				t.Errorf("%+v: %g/s was tried twice", test, s.Rate)
+			}
+			tried[s.Rate] = true
+		}
+	}
+}
+
+func TestAdviceGoesBeyondWhatWasGiven(t *testing.T) {
+	for says, claim := range map[string]claims.Judged{
+		"use a longer --duration, such as 50s, or a higher --rate": {N: 200, Why: "200 samples are too few for p99.9", Longer: 30 * time.Second},
+		"use a longer --duration, such as 40s, or a higher --rate": {Why: "no write completed in this run"},
+		"use a longer --duration, such as 35s\n":                   {N: 200, Why: "only 2 s were measured in the quiet phase", Longer: 15 * time.Second},
+		"use a longer --duration, such as 45s, or a higher --rate": {Claim: claims.Claim{Unit: claims.Share}, N: 200, Longer: 25 * time.Second},
+		"start from a --rate of at least 500/s":                    {N: 200, Why: "the offered write rate was only 100/s", NeededRate: 500},
+		"can't be evaluated: the leaders were not observed\n":      {Why: "the leaders were not observed"},
+	} {
+		o, k := find(t, func(_ float64, sum *reports.Summary) { sum.Latency.Length, sum.Claims[0] = 20*time.Second, claim })
+		if len(k.Steps) != 1 || o.Exit != reports.ExitUnknown || !strings.Contains(o.Text, says) {
+			t.Errorf("%d steps, exit code %d, and %q, want %q", len(k.Steps), o.Exit, o.Text, says)
 		}
 	}
 }

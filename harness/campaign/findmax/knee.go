@@ -19,7 +19,7 @@ import (
 const (
 	closeEnough = 1.05
 	maxSteps    = 16
-	maxUnclear  = 8 // it gives up if all rates up to this multiple of the highest one that was met are inconclusive
+	maxUnclear  = 8 // it gives up if all rates up to this multiple of the highest one that was met, or down to this fraction of the first, are inconclusive
 )
 
 // step is one rate that was tried.
@@ -37,6 +37,9 @@ type step struct {
 	Verdict   string  `json:"verdict"`
 	Reason    string  `json:"reason"`
 	Report    string  `json:"report"`
+
+	why     string // the reason of its first inconclusive claim
+	deadEnd string // what to tell the user, if a claim is inconclusive for a reason that a lower rate can't remove
 }
 
 // knee is the latency-versus-rate curve, and where the claims stop being met.
@@ -77,6 +80,7 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	}
 	if st.Unclear {
 		st.Limited = sum.Limited()
+		st.why, st.deadEnd = whyInconclusive(sum), deadEnd(sum)
 	}
 	k.Steps = append(k.Steps, st)
 	if st.Met {
@@ -104,15 +108,22 @@ func (k *knee) limited() string {
 // next is the rate to try after those that were tried.
 func (k *knee) next() float64 {
 	switch {
-	case k.Missed == 0:
-		return k.lastRate() * 2
 	case k.Met == 0:
 		return k.ceiling() / 2
+	case k.Missed == 0:
+		return k.highestRate() * 2
 	}
 	return (k.Met + k.ceiling()) / 2
 }
 
-func (k *knee) lastRate() float64 { return k.Steps[len(k.Steps)-1].Rate }
+func (k *knee) last() step { return k.Steps[len(k.Steps)-1] }
+
+func (k *knee) highestRate() (rate float64) {
+	for _, s := range k.Steps {
+		rate = max(rate, s.Rate)
+	}
+	return rate
+}
 
 // ceiling returns the lowest rate above Met that was tried, or 0. It may have been inconclusive.
 func (k *knee) ceiling() (rate float64) {
@@ -127,16 +138,23 @@ func (k *knee) ceiling() (rate float64) {
 // unbounded reports whether inconclusive rates have left the maximum without an upper or a lower bound.
 func (k *knee) unbounded() bool { return k.ceiling() != k.Missed && (k.Missed == 0 || k.Met == 0) }
 
-// unclear reports that the first rate already leaves a claim open: going down would bring fewer samples, not more. A busy machine ends
-// the search, too.
-func (k *knee) unclear() bool { return len(k.Steps) == 1 && k.Steps[0].Unclear || k.busy() != "" }
+// unclear reports that all rates so far were inconclusive, and that going further down is pointless. A busy machine ends the search, too.
+func (k *knee) unclear() bool {
+	if k.busy() != "" {
+		return true
+	}
+	if len(k.Steps) == 0 || slices.ContainsFunc(k.Steps, func(s step) bool { return !s.Unclear }) {
+		return false
+	}
+	return k.last().deadEnd != "" || k.last().Rate*maxUnclear <= k.Steps[0].Rate
+}
 
 // busy says why the last step can't be judged, if the machine was busy.
 func (k *knee) busy() string {
 	if len(k.Steps) == 0 {
 		return ""
 	}
-	return k.Steps[len(k.Steps)-1].Busy
+	return k.last().Busy
 }
 
 func (k *knee) done() bool {
@@ -144,7 +162,7 @@ func (k *knee) done() bool {
 	case k.unclear() || len(k.Steps) >= maxSteps:
 		return true
 	case k.Missed == 0:
-		return k.Met > 0 && k.lastRate() >= maxUnclear*k.Met
+		return k.Met > 0 && k.highestRate() >= maxUnclear*k.Met
 	case k.Met == 0:
 		return k.ceiling() < 1
 	}
@@ -177,8 +195,10 @@ func (k *knee) text() string {
 		return fmt.Sprintf("\nthe claims are met at %.0f/s, and the store may do more: at %.0f/s, %s\n", k.Met, k.Missed, k.limited())
 	case unchecked >= 0 && (k.unclear() || k.unbounded()):
 		return fmt.Sprintf("\nthe claims are met at %.0f/s, but that run couldn't be checked: %s\n", k.Steps[unchecked].Rate, k.Steps[unchecked].Unchecked)
-	case k.unclear():
-		return "\nthe runs are too short to evaluate the claims; use a longer --duration, such as 20s, or a higher --rate\n"
+	case k.unclear() && len(k.Steps) == 1:
+		return fmt.Sprintf("\n%s\n", k.last().deadEnd)
+	case k.unbounded() && k.Met == 0 && k.Missed == 0:
+		return fmt.Sprintf("\nthe claims are inconclusive from %.0f/s down to %.0f/s: %s\n", k.Steps[0].Rate, k.last().Rate, k.Steps[0].why)
 	case k.unbounded() && k.Met == 0:
 		return fmt.Sprintf("\nthe claims are missed at %.0f/s, and inconclusive below that; use a longer --duration\n", k.Missed)
 	case k.unbounded():
