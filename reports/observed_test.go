@@ -81,6 +81,10 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			faults: "fault 0 [2s 2s 3s 3s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{2 * sec, 7 * sec},
 			want: map[string][]string{"text": {"outage no write succeeded for 4.00 s after the fault was healed"}},
 		},
+		"writes only stop after the healing": {
+			faults: "fault 0 [2s 2s 4s 4s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{5 * sec, 8 * sec},
+			want: map[string][]string{"text": {"the outage began at 5.0"}},
+		},
 		"writes stop a second time": {
 			faults: "fault 0 [2s 2s 3s 3s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{2 * sec, 3 * sec},
 			change: func(h *history.History) {

@@ -142,6 +142,15 @@ func (s *Summary) outageBeganLater(f Fault) bool {
 	return f.episode.Length() >= leastSilence && f.episode.From-start >= shortestOutage
 }
 
+// LateOutage says when the slowest fault's outage began, if that was well after the fault began; "" = it wasn't. There must be a fault.
+func (s *Summary) LateOutage() string {
+	f := s.SlowestFault()
+	if !s.outageBeganLater(f) {
+		return ""
+	}
+	return "the outage began at " + s.Moment(f.episode.From)
+}
+
 // silenceIsLateOutage reports whether the longest silence is the slowest fault's late outage, so that one line describes both.
 func (s *Summary) silenceIsLateOutage() bool {
 	if len(s.Faults) == 0 {

@@ -207,7 +207,11 @@ func (b *block) recovery() {
 	case worst.Resumed == summary.Never:
 		b.row("recovery", "%s", b.style.paint("the load ended in an outage after "+escape.Terminal(what), yellow))
 	default:
-		b.parts("recovery", "writes resumed within "+claims.ShowDuration(worst.Resumed), "slowest: "+escape.Terminal(what))
+		parts := []string{"writes resumed within " + claims.ShowDuration(worst.Resumed), "slowest: " + escape.Terminal(what)}
+		if late := b.s.LateOutage(); late != "" {
+			parts = append(parts, late)
+		}
+		b.parts("recovery", parts...)
 	}
 	if b.style.Verbose || len(b.s.Faults) == 1 {
 		b.failoverAndCatchUp()
