@@ -22,7 +22,7 @@ func bind(checkers []Checker, h *history.History) []Checker {
 	case h.Meta.ExistingKeys != "":
 		why = "the load only read keys that other clients write, so its responses can't be checked"
 	case h.Meta.Lossy && h.Meta.Judge != "linearizable":
-		why = "the store doesn't claim to keep acknowledged writes; --judge linearizable shows what it loses"
+		why = "the store doesn't claim to keep acknowledged writes; --judge linearizable makes any loss that clients see a violation"
 		kept = "serializable"
 	default:
 		return checkers
@@ -47,7 +47,7 @@ type lossCounter struct {
 
 func (l lossCounter) Result(ctx context.Context, w *check.Window) Result {
 	found := l.Follower.Result(ctx, w)
-	res := Result{Verdict: Skipped, Why: l.why, Keys: found.Keys, LostWrites: found.LostWrites}
+	res := Result{Verdict: Skipped, Why: l.why, Keys: found.Keys, LostWrites: found.LostWrites, LostWritesExact: found.LostWritesExact}
 	if found.Ops > 0 && len(w.History.Faults) > 0 {
 		check.Untested(&res, "records", l.why)
 	}

@@ -30,6 +30,8 @@ type durable struct {
 	wiped model.Keys           // ranges that were deleted without a list of the keys in them
 	acked int
 
+	mayHideLosses bool // the final reads of some key don't account for all of its acknowledged writes
+
 	crowded      int // the number of keys at which those that are gone are judged and forgotten
 	named, reads int // keys that were judged, and their final reads
 	unread       map[history.NodeID]int
@@ -53,11 +55,24 @@ func (d *durable) Step(ctx context.Context, w *check.Window) {
 		if op.Request.Kind != history.Get {
 			d.write(op)
 		}
+		if d.isCurrentRead(op) {
+			d.Filed.CurrentReads = true
+		}
 	}
 	if len(d.keys) > d.crowded+w.Stream.PieceSize() && !w.Last {
 		d.judgeKeys(func(name string, k *finalKey) bool { return k.over < w.Until && d.gone(name, k) })
 		d.crowded = 2 * len(d.keys)
 	}
+}
+
+// isCurrentRead reports whether an operation is a successful read of the load that must return the latest write.
+func (d *durable) isCurrentRead(op *history.Op) bool {
+	req := &op.Request
+	if op.Stage != history.Load || op.Result.Outcome != history.OK {
+		return false
+	}
+	mayBeStale := req.Revision != 0 || req.Local() && d.History.Meta.Judge != "linearizable"
+	return certificate.OnKeys(req.Kind) && req.ReadOnly() && !mayBeStale
 }
 
 // gone reports whether no final read shows a key, and none has to.
@@ -76,6 +91,7 @@ func (d *durable) Result(context.Context, *check.Window) verdict.Result {
 	}
 	res := d.Done(d.acked, fmt.Sprintf("%s accounted for: %s", verdict.Count(d.acked, "acknowledged write"), verdict.Count(d.reads, "final read")), "no write was acknowledged")
 	res.Keys = d.named
+	res.LostWritesExact = d.acked > 0 && !d.mayHideLosses
 	return res
 }
 
@@ -103,6 +119,7 @@ type finalKey struct {
 	answers []answer      // what final reads may show; the first is that the key is absent
 	last    *lastWrite    // that was acknowledged
 	over    time.Duration // when all writes were over
+	writes  int           // that took effect, or may have
 	leased  bool          // the end of a lease may have removed it
 }
 
@@ -194,6 +211,7 @@ func (d *durable) wrote(op *history.Op, req *history.Request, res *history.Resul
 	} else if d.acked++; k.last == nil || !k.last.later(op.Result.Header.Revision, op.Call) {
 		k.last = &lastWrite{id: op.ID, rev: op.Result.Header.Revision, call: op.Call, returned: op.Return, kind: req.Kind, value: req.Value}
 	}
+	k.writes++
 	k.over, k.leased = max(k.over, over), k.leased || req.MayLease()
 	for i := range k.answers {
 		a := &k.answers[i]
@@ -268,6 +286,9 @@ func (d *durable) judge(name string, k *finalKey) (reads int) {
 	if readEverywhere {
 		d.Filed.LostWrites += k.lostWrites(shown, removed)
 	}
+	if !readEverywhere || removed || !k.showsOnlyWrite(shown) {
+		d.mayHideLosses = true
+	}
 	for _, a := range shown {
 		i := slices.IndexFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
 		switch {
@@ -306,6 +327,16 @@ func (k *finalKey) lostWrites(shown []*answer, removed bool) int {
 		return 0
 	}
 	return slices.Min(counts)
+}
+
+// showsOnlyWrite reports whether the key was written once, and its final reads agree on whether that write survived.
+func (k *finalKey) showsOnlyWrite(shown []*answer) bool {
+	if k.writes != 1 || k.last.kind == history.Delete || len(shown) != 1 {
+		return false
+	}
+	a := shown[0]
+	neverWritten := !a.absent && a.over < 0
+	return !neverWritten && slices.ContainsFunc(a.reads, func(op *history.Op) bool { return op.Call > k.last.returned })
 }
 
 func (d *durable) differ(name string, a, b *answer, finals []*history.Op) {

@@ -39,6 +39,10 @@ type Result struct {
 	Incidental bool `json:"incidental,omitempty"`
 	// LostWrites counts the acknowledged writes that the final reads prove lost, whether or not that is a violation.
 	LostWrites int `json:"lost_writes,omitempty"`
+	// LostWritesExact says that LostWrites is more than a lower bound: each key was written once, and all members agreed on it at the end.
+	LostWritesExact bool `json:"lost_writes_exact,omitempty"`
+	// CurrentReads says that the load had reads that must return the latest write, and so can reveal a loss before it is overwritten.
+	CurrentReads bool `json:"current_reads,omitempty"`
 	// Doubt names the first reason for which the verdict is Unknown, for counting: "too-few-operations". It may be empty.
 	Doubt string `json:"doubt,omitempty"`
 	// Explained is what went wrong because of a fault, and not by the store's own mistake: a sentence each.

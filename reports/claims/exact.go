@@ -80,21 +80,45 @@ func (j *Judged) leaderChanges(f Facts) {
 	j.exactly(float64(f.LeaderChanges))
 }
 
-// lostWrites is a lower bound unless the store has passed the check of its durability: a later write to the same key hides a loss.
+// lostWrites is a lower bound unless the checks rule out hidden losses: the final reads can't show the loss of a write that was overwritten.
 func (j *Judged) lostWrites(f Facts) {
 	at := slices.IndexFunc(f.Checks, func(r checker.Result) bool { return r.Checker == "durable" })
 	switch {
 	case at < 0:
 		j.inconclusive("the check durable didn't run")
-	case f.Checks[at].Verdict == checker.Pass && f.Checks[at].LostWrites == 0:
+	case overwrittenWritesSurvived(f.Checks[at], f.Checks):
 		j.exactly(0)
 	case f.Checks[at].Verdict == checker.Unknown || f.Checks[at].Keys == 0:
 		j.inconclusive("%s", f.Checks[at].Why)
+	case f.Checks[at].LostWritesExact:
+		j.exactly(float64(f.Checks[at].LostWrites))
 	default:
 		j.exactly(float64(f.Checks[at].LostWrites))
 		j.AtLeast, j.Hi = true, math.Inf(1)
 		if j.Holds(j.Lo) != j.Holds(j.Hi) || j.Sign == "==" && j.Limit > j.Lo {
-			j.inconclusive("later writes to the same keys may hide losses")
+			j.inconclusive("later writes to the same keys may hide losses; ruling that out takes linearizable reads, or keys that are written only once")
 		}
 	}
+}
+
+// overwrittenWritesSurvived reports whether the final reads show no loss, and another check vouches for the writes that were overwritten.
+// A lost write leaves a trace in the revisions. The linearizable check only notices it if there are reads that must not be stale.
+func overwrittenWritesSurvived(durable checker.Result, all []checker.Result) bool {
+	if durable.Verdict != checker.Pass || durable.LostWrites > 0 {
+		return false
+	}
+	vouched := false
+	for _, r := range all {
+		if r.Checker != "linearizable" && r.Checker != "revisions" {
+			continue
+		}
+		if r.Verdict == checker.Fail {
+			return false
+		}
+		noticesLosses := r.Checker == "revisions" || durable.CurrentReads
+		if noticesLosses && r.Verdict == checker.Pass && !r.PassedWithExcuse() {
+			vouched = true
+		}
+	}
+	return vouched
 }

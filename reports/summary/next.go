@@ -194,6 +194,8 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{extended(c.Program, "list checks"), "describes each check; select checks with --checks"}}
 	case s.findings.Safety != checker.Pass:
 		return nil
+	case slices.ContainsFunc(s.Claims, leavesLossesOpen):
+		return s.decidingLosses()
 	case s.neededRate() > 0:
 		return []Step{s.atNeededRate(), {c.Changed, "tries again; first change the scenario's load, so that it offers the claimed rate"}}
 	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
@@ -216,6 +218,35 @@ func (s *Summary) deciding() (steps []Step) {
 	}
 	length := s.Latency.Length + max(more, s.Latency.Length)
 	return []Step{{c.lasting(length), "runs longer, so that there are enough samples to decide the claims"}}
+}
+
+// leavesLossesOpen reports whether a claim about lost writes is inconclusive. A longer run never changes that.
+func leavesLossesOpen(c claims.Judged) bool {
+	return c.Metric.Name == "lost_writes" && c.Verdict == claims.Inconclusive
+}
+
+// decidingLosses returns the step that lets the checks notice a lost write before it is overwritten.
+func (s *Summary) decidingLosses() []Step {
+	c := s.Reproduce.Commands
+	_, ranDurable := s.resultOf("durable")
+	_, ranLinearizable := s.resultOf("linearizable")
+	staleReads, _ := s.resultOf("serializable")
+	switch {
+	case !ranDurable || !ranLinearizable:
+		return []Step{{c.check("--checks linearizable,durable,revisions"), "runs the checks that can rule out lost writes"}}
+	case s.Meta.Judge != "linearizable" && (s.Meta.Lossy || staleReads.Verdict == checker.Pass):
+		return []Step{{c.changed("--judge linearizable"), "requires every read to see the latest write, so that a loss shows before it is overwritten"}}
+	}
+	return []Step{{c.changed("--workload register"), "reads the keys while it writes them, so that a loss shows before it is overwritten"}}
+}
+
+// resultOf returns the result of a check, and whether that check was selected.
+func (s *Summary) resultOf(check string) (checker.Result, bool) {
+	at := slices.IndexFunc(s.Checks, func(r checker.Result) bool { return r.Checker == check })
+	if at < 0 {
+		return checker.Result{}, false
+	}
+	return s.Checks[at], true
 }
 
 // neededRate returns the highest request rate that an inconclusive claim needs, or 0.

@@ -87,7 +87,23 @@ func (s *Summary) lossParts() []string {
 			return []string{"the store lost at least " + plural(r.LostWrites, "acknowledged write")}
 		}
 	}
+	if s.mayHideLosses() {
+		return []string{"not ruled out: later writes to the same keys may hide losses"}
+	}
 	return nil
+}
+
+// mayHideLosses reports whether a store that may lose writes went through a fault, and no check has either found a loss or ruled one out.
+func (s *Summary) mayHideLosses() bool {
+	if !s.Meta.Lossy || len(s.Faults) == 0 {
+		return false
+	}
+	durable, _ := s.resultOf("durable")
+	if durable.Keys == 0 || durable.LostWritesExact || durable.Verdict == checker.Fail {
+		return false
+	}
+	linearizable, _ := s.resultOf("linearizable")
+	return linearizable.Verdict != checker.Pass || !durable.CurrentReads
 }
 
 func (s *Summary) killedParts() (parts []string) {
