@@ -14,6 +14,7 @@ import "embed"
 //go:embed checker/excuse/*[^t].go checker/excuse/raft.go
 //go:embed checker/health/*[^t].go
 //go:embed checker/internal/broken/*[^t].go
+//go:embed checker/internal/doubt/doubt.go
 //go:embed checker/internal/opinion/*[^t].go
 //go:embed checker/keys/*[^t].go
 //go:embed checker/known/*[^t].go
@@ -134,12 +135,14 @@ import "embed"
 //go:embed internal/stores/trial/*[^t].go internal/stores/trial/attempt.go
 //go:embed internal/text/escape/*[^t].go
 //go:embed internal/text/faultnames/*[^t].go
+//go:embed internal/text/heldrate/*[^t].go
 //go:embed internal/text/jsonfile/*[^t].go
 //go:embed internal/text/layout/*[^t].go internal/text/layout/layout.go
 //go:embed internal/text/padding/*[^t].go
 //go:embed internal/text/spelling/*[^t].go
 //go:embed internal/text/stacktrace/*[^t].go
 //go:embed internal/text/units/*[^t].go
+//go:embed internal/text/yamlfile/*[^t].go
 //go:embed nemesis/*[^t].go nemesis/amount.go nemesis/event.go nemesis/interrupt.go nemesis/limit.go nemesis/logevent.go nemesis/raftevent.go nemesis/repeat.go nemesis/restart.go nemesis/script.go nemesis/stepevent.go nemesis/target.go
 //go:embed reports/*[^t].go reports/exit.go
 //go:embed reports/cause/*[^t].go reports/cause/text.go

@@ -131,7 +131,9 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 
 	err = drive(loading, run)
 
+	measured := run.Waits.For("an fsync")
 	run.Meter.Finish(&r.Fidelity)
+	measured()
 	if programs != nil {
 		endPrograms(run, programs, r)
 	}

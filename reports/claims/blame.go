@@ -15,7 +15,7 @@ func (j *Judged) spareStore(f Facts) {
 	case j.Verdict == Inconclusive:
 	case f.Overworked != "" && j.Unit == Rate && j.looksSlow(f.Recording):
 		why = f.Overworked
-	case f.FewClients != "" && j.needsMoreClients(f.Recording):
+	case f.FewClients != "" && j.needsMoreClients(f):
 		why = f.FewClients
 	case j.Verdict == Missed && f.OwnErrors > 0 && j.holdsWithout(f.OwnErrors, f.Recording):
 		why = ownConnections
@@ -51,7 +51,8 @@ func (j *Judged) looksSlow(r *latency.Recording) bool {
 }
 
 // needsMoreClients reports whether the verdict might be another one if no operation had waited for a client.
-func (j *Judged) needsMoreClients(r *latency.Recording) bool {
+func (j *Judged) needsMoreClients(f Facts) bool {
+	r := f.Recording
 	switch {
 	case j.Metric.Gap: // clients that are stuck don't notice that the store is back, but only until they give up
 		if !j.looksSlow(r) || !r.Delayed(latency.All, j.Phase) {
@@ -75,13 +76,15 @@ func (j *Judged) needsMoreClients(r *latency.Recording) bool {
 		}
 		return limit > 0 && (value > 0 || r.LeftShare() > errorShare)
 	case j.Unit == Duration:
-		return j.looksSlow(r) && j.Holds(float64(j.withoutWaits(r))) != (j.Verdict == Met)
+		least := max(j.withoutWaits(r), j.leastBySilence(f))
+		return j.looksSlow(r) && j.Holds(float64(least)) != (j.Verdict == Met)
 	}
 	return j.looksSlow(r)
 }
 
 // withoutWaits returns the least that the claim's latency would have been with enough clients. It counts from sending, and as if
-// the operations that were never sent had been the fastest.
+// the operations that were never sent had been the fastest. They can't have been much faster than the others, however: a few clients send
+// the most while the store is fast.
 func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
 	all, sent := r.Latency(j.Op, j.Phase, latency.Due), r.Latency(j.Op, j.Phase, latency.Send)
 	if j.Metric.Name == "mean" {
@@ -90,11 +93,26 @@ func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
 	if j.Metric.Name == "stddev" {
 		return sent.StdDev()
 	}
-	beyond := (1 - cmp.Or(j.Metric.Quantile, 1)) * float64(all.Count())
+	const weightOfUnsent = 1.5 // at most
+	beyond := (1 - cmp.Or(j.Metric.Quantile, 1)) * min(float64(all.Count()), weightOfUnsent*float64(sent.Count()))
 	if beyond >= float64(sent.Count()) {
 		return 0
 	}
 	return sent.Quantile(1 - beyond/float64(sent.Count()))
+}
+
+// leastBySilence returns the least that the claim's percentile is because of the longest time without a response, however many clients
+// there had been. A fault may have kept clients stuck after the store was back, so the end of that time then doesn't count.
+func (j *Judged) leastBySilence(f Facts) time.Duration {
+	if f.Unavailable == nil || j.Metric.Quantile == 0 || j.Partial() {
+		return 0
+	}
+	r := f.Recording
+	silence, _ := f.Unavailable(j.Phase)
+	if j.coversFault(r) {
+		silence -= r.Latency(latency.All, latency.All, latency.Send).Max()
+	}
+	return silence - time.Duration((1-j.Metric.Quantile)*float64(r.Span(j.Phase)))
 }
 
 // exceedsBudgetAnyway reports whether the errors of the operations that were sent exceed an error budget by themselves.

@@ -38,16 +38,17 @@ type Judged struct {
 	Confidence  float64 // 0.95; 1 where the run says it exactly
 	N           int64   // operations, or faults, or seconds, that it rests on
 	Why         string
-	Longer      time.Duration   // how much longer a run would have to be to decide; 0 = not the question
-	NeededRate  float64         // the total request rate per second at which a run could decide; 0 = the rate isn't the problem
-	Busy        bool            // it is inconclusive because it was missed on a busy machine
-	Limited     bool            // it is inconclusive because Whitewater was the limit
-	unsupported bool            // the value is a percentile of too few samples, so it isn't shown
-	part        float64         // of the run, that is of the claim's phase
-	sides       []Judged        // of a Ratio: its own part of the load, and the phase that it is relative to
-	stretch     latency.Stretch // in which a sustained rate fell short
-	observed    bool            // the value is judged as it was observed, without a confidence interval
-	final       bool            // the load is over
+	Longer      time.Duration // how much longer a run would have to be to decide; 0 = not the question
+	NeededRate  float64       // the total request rate per second at which a run could decide; 0 = the rate isn't the problem
+	Busy        bool          // it is inconclusive because it was missed on a busy machine
+	Limited     bool          // it is inconclusive because Whitewater was the limit
+	TooShort    bool          // too few seconds were measured for it
+	TooFew      bool          // too few operations were measured for it
+	unsupported bool          // the value is a percentile of too few samples, so it isn't shown
+	part        float64       // of the run, that is of the claim's phase
+	sides       []Judged      // of a Ratio: its own part of the load, and the phase that it is relative to
+	observed    bool          // the value is judged as it was observed, without a confidence interval
+	final       bool          // the load is over
 }
 
 // Facts are what claims are judged on.
@@ -67,8 +68,8 @@ type Facts struct {
 	Checks          []checker.Result
 	Statuses        []history.Status // with what the members used
 	Work            *work.Counts     // nil = it wasn't counted
-	// GapStart returns when the longest gap of a metric such as write_gap.max began in a phase, on the run's clock.
-	GapStart func(metric, phase string) time.Duration
+	// Gaps returns the longest few gaps of a metric such as write_gap.max in a phase.
+	Gaps func(metric, phase string) []Recovery
 	// Untrusted says why Whitewater may have added any amount to the latencies.
 	Untrusted string
 	// Late says that the load generator was notably late, by its slips or by a pause for garbage collection of LongestPause.
@@ -108,6 +109,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	default:
 		c.Metric.measurer()(&j, f)
 	}
+	j.missByOutage(f)
 	j.allowForMachine(whole)
 	j.spareStore(f)
 	j.missByErrors(f)
@@ -209,6 +211,16 @@ func (j *Judged) inconclusive(format string, args ...any) {
 	j.Verdict, j.Why = Inconclusive, fmt.Sprintf(format, args...)
 }
 
+func (j *Judged) lackSeconds(format string, args ...any) {
+	j.inconclusive(format, args...)
+	j.TooShort = true
+}
+
+func (j *Judged) lackSamples(format string, args ...any) {
+	j.inconclusive(format, args...)
+	j.TooFew = true
+}
+
 // estimate judges a statistic of a phase's seconds on its interval.
 func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 	j.Value = statistic(s.once())
@@ -231,7 +243,7 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi float64) {
 	lo, hi = s.interval(statistic, parts(len(s.seconds)))
 	if j.final && j.Holds(lo) != j.Holds(hi) {
-		if low, high, agree := j.unanimous(s, statistic); agree && high <= j.Limit {
+		if low, high, agree := j.batchesAgree(s, statistic); agree && high <= j.Limit {
 			return min(lo, low), high
 		} else if agree {
 			return low, max(hi, high)
@@ -248,12 +260,18 @@ func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi flo
 	if low, high := s.interval(statistic, min(len(s.seconds), mostParts)); !math.IsNaN(low) && j.Holds(low) == j.Holds(high) {
 		return low, high
 	}
+	if j.Metric.Quantile > 0 && j.Holds(0) && !j.Holds(j.Value) { // batches that are even slower must not lower the bound
+		capped := func(weights []int64) float64 { return min(statistic(weights), j.Value) }
+		if low, _ := s.interval(capped, min(len(s.seconds), mostParts)); !math.IsNaN(low) && !j.Holds(low) {
+			return low, hi
+		}
+	}
 	return lo, hi
 }
 
-// unanimous reports whether many short batches all meet the claim or all miss it, and returns their range. Unlike Student's interval, that
-// doesn't get wider on one side if some batches move to the other.
-func (j *Judged) unanimous(s sample, statistic func([]int64) float64) (lo, hi float64, agree bool) {
+// batchesAgree reports whether many short batches all meet the claim, or all but one miss it, and returns their range. Unlike Student's
+// interval, that doesn't get wider on one side if some batches move to the other.
+func (j *Judged) batchesAgree(s sample, statistic func([]int64) float64) (lo, hi float64, agree bool) {
 	if len(s.seconds) < mostParts {
 		return 0, 0, false
 	}
@@ -261,7 +279,15 @@ func (j *Judged) unanimous(s sample, statistic func([]int64) float64) (lo, hi fl
 	if len(batches) < mostParts {
 		return 0, 0, false
 	}
-	lo, hi = min(slices.Min(batches), j.Value), max(slices.Max(batches), j.Value)
+	slices.Sort(batches)
+	switch {
+	case j.Holds(j.Value):
+	case j.Holds(0):
+		batches = batches[1:]
+	default:
+		batches = batches[:mostParts-1]
+	}
+	lo, hi = min(batches[0], j.Value), max(batches[len(batches)-1], j.Value)
 	return lo, hi, j.Holds(lo) == j.Holds(hi)
 }
 
@@ -270,7 +296,7 @@ func (j *Judged) tooShort(seconds int) bool {
 	if seconds >= Block {
 		return false
 	}
-	j.inconclusive("only %d s were measured in %s", seconds, j.place())
+	j.lackSeconds("only %d s were measured in %s", seconds, j.place())
 	j.wait(float64(twoParts - seconds))
 	return true
 }

@@ -13,7 +13,8 @@ import (
 
 // This file decides whether the machine, and not the store, may have caused a verdict.
 
-const machineBusy = "the machine was busy: "
+// MachineBusy begins the reason for a verdict that the machine may explain.
+const MachineBusy = "the machine was busy: "
 
 // allowForMachine makes a verdict inconclusive if the delay that the machine or the load generator has caused is enough to explain it. A
 // delay only makes a store look slower, so a verdict that it is fast enough stands.
@@ -28,7 +29,7 @@ func (j *Judged) allowForMachine(whole Facts) {
 	case f.Late != "" && !j.dependsOnDelay(withoutLateness(whole)):
 		j.Verdict, j.Why, j.Longer = Inconclusive, untrustworthy+f.Late, 0
 	default:
-		j.Verdict, j.Why, j.Longer, j.Busy = Inconclusive, machineBusy+DescribeDelay(j.delayOfLoad(whole)), 0, true
+		j.Verdict, j.Why, j.Longer, j.Busy = Inconclusive, MachineBusy+DescribeDelay(delayOfLoad(whole)), 0, true
 	}
 }
 
@@ -77,22 +78,31 @@ func (j *Judged) ratioDependsOnDelay(whole Facts) bool {
 
 // stalledTimeouts counts the claim's operations that got no response while the disk or the whole machine stood still for most of their wait.
 func (j *Judged) stalledTimeouts(f Facts) (count int64) {
+	const shortestTimeout = 50 * time.Millisecond // an outcome that is unknown sooner is an error of the store
+	if j.Metric.Name == "fail_rate" {
+		return 0
+	}
 	r, timedOut := f.Recording, j.filter(history.Unknown)
 	waited := r.Total(timedOut, latency.Send).Quantile(.5)
 	for i := range r.Slices {
-		if s := &r.Slices[i]; timedOut.Match(s) {
-			sent := r.Start + time.Duration(s.Second)*time.Second
-			if stalled := f.Delays.During(sent, sent+time.Second+waited).Stalled; stalled > waited*3/4 {
-				count += s.Count
-			}
+		s := &r.Slices[i]
+		if !timedOut.Match(s) || waited < shortestTimeout {
+			continue
+		}
+		sent := r.Start + time.Duration(s.Second)*time.Second
+		if stalled := f.Delays.During(sent, sent+time.Second+waited).Stalled; stalled > waited*3/4 {
+			count += min(s.Count, int64(math.Ceil(r.Offered*stalled.Seconds())))
 		}
 	}
 	return count
 }
 
-// delayOfLoad returns the delay from the start of the warm-up, whose queues may outlast it, until the last member has caught up.
-func (j *Judged) delayOfLoad(whole Facts) delay.Delay {
-	end := whole.Recording.Start + whole.Recording.Length
+// delayOfLoad returns the delay during the load. If there was none, the cause was in the warm-up, or while a member caught up afterwards.
+func delayOfLoad(whole Facts) delay.Delay {
+	start, end := whole.Recording.Start, whole.Recording.Start+whole.Recording.Length
+	if d := whole.Delays.During(start, end); d.Capacity > 0 {
+		return d
+	}
 	for _, r := range whole.CatchUps {
 		end = max(end, r.From+r.AtLeast)
 	}
@@ -106,7 +116,7 @@ func DescribeDelay(d delay.Delay) string {
 	case d.Frozen > 0 && 2*d.Frozen >= d.Stalled && waited < 10*d.Stalled:
 		return fmt.Sprintf("Whitewater got no CPU time for %s", ShowDuration(d.Frozen))
 	case waited < 10*d.Stalled: // a stall does more harm than the same time in short waits
-		return fmt.Sprintf("its disk stalled for %s", ShowDuration(d.Stalled))
+		return fmt.Sprintf("its disk stalled for %s in total", ShowDuration(d.Stalled))
 	case d.Stolen > d.Others:
 		return fmt.Sprintf("other virtual machines delayed the run by %s", units.ShowShare(d.Share(waited)))
 	}

@@ -34,10 +34,15 @@ func diskStalled(from, to int) *delay.Record {
 
 // puts returns an open loop of 100 puts a second, from 1 s to 31 s. Those that take over 2 s time out.
 func puts(took func(due time.Duration) time.Duration) *latency.Recording {
+	return putsTimingOut(2*time.Second, took)
+}
+
+func putsTimingOut(timeout time.Duration, took func(due time.Duration) time.Duration) *latency.Recording {
 	h := &history.History{Meta: history.Meta{Open: true, LoadStart: time.Second, LoadEnd: 31 * time.Second}}
 	for due := h.Meta.LoadStart; due < h.Meta.LoadEnd; due += 10 * millisecond {
 		op := history.Op{ID: len(h.Ops), Process: history.Process(len(h.Ops)), Request: history.Request{Kind: history.Put}, Due: due, Call: due}
-		if op.Return = due + min(took(due), 2*time.Second); took(due) <= 2*time.Second {
+		op.Return = due + min(took(due), timeout)
+		if took(due) <= timeout {
 			op.Result.Outcome = history.OK
 		}
 		h.Ops = append(h.Ops, op)
@@ -63,41 +68,59 @@ func TestTheMachineOnlyExcusesItsOwnDelay(t *testing.T) {
 		Recoveries: []claims.Recovery{{Fault: "kill n1", From: 5 * time.Second, FirstOK: 22 * time.Second}},
 		Failovers:  []claims.Recovery{{Fault: "kill n1", From: 10 * time.Second, FirstOK: 4 * time.Second}},
 		WriteGap:   func(string) (time.Duration, bool) { return 8 * time.Second, true },
-		GapStart:   func(string, string) time.Duration { return 10 * time.Second },
+		Gaps: func(string, string) []claims.Recovery {
+			return []claims.Recovery{{From: 10 * time.Second, FirstOK: 8 * time.Second}, {From: 25 * time.Second, FirstOK: 1500 * millisecond}}
+		},
 	}
 	// From 10 s to 14 s, a queue grows by half a second each second. It then takes ten seconds to drain.
 	backlog := claims.Facts{Recording: puts(func(due time.Duration) time.Duration {
 		return 5*millisecond + max(0, min((due-10*time.Second)/2, (24*time.Second-due)/5))
 	})}
 	ownWrites := eachSecond(10, 12, delay.Interval{Disk: time.Second, LongestSync: 2 * time.Second, OwnBytes: 200e6, AllBytes: 220e6})
-	ownWaits := eachSecond(0, 31, delay.Interval{Own: 2 * time.Second, Waited: 3 * time.Second, MemberWaited: time.Second, Wakeups: 1000})
+	ownWaits := eachSecond(0, 31, delay.Interval{
+		Own: 1900 * millisecond, Others: 100 * millisecond, Waited: 10 * time.Second, MemberWaited: 3 * time.Second, Wakeups: 10_000,
+	})
+	step := claims.Facts{Recording: puts(func(due time.Duration) time.Duration {
+		return 5*millisecond + min(due/(3*time.Second), 1)*500*millisecond
+	})}
+	twoStalls := claims.Facts{Recording: puts(func(due time.Duration) time.Duration {
+		return max(stallingUntil(12*time.Second)(due), stallingUntil(12*time.Second)(due-10*time.Second))
+	})}
+	quickErrors := claims.Facts{Recording: putsTimingOut(millisecond, func(time.Duration) time.Duration { return time.Hour })}
+	slowWakeups := eachSecond(0, 31, delay.Interval{Others: 2 * time.Second, Waited: 3 * time.Second, Wakeups: 10_000})
+	hiccups := eachSecond(0, 31, delay.Interval{Disk: 2 * millisecond, LongestSync: millisecond})
 	for name, test := range map[string]struct {
 		facts  claims.Facts
 		delays *delay.Record
 		expr   string
 		excuse string // "" = the claim is missed
 	}{
-		"a recovery on a busy runner":       {outage, crowded(0, 31, .3), "recovery.max < 10s", ""},
-		"a recovery without CPU time":       {outage, crowded(0, 31, .8), "recovery.max < 10s", "other programs used 2.0 cores"},
-		"a busy time before the failover":   {outage, crowded(0, 10, 1), "failover.max < 2s", ""},
-		"a busy time during the failover":   {outage, crowded(10, 13, 1), "failover.max < 2s", "other programs"},
-		"a disk stall before the gap":       {outage, diskStalled(1, 9), "write_gap.max < 2s", ""},
-		"a disk stall during the gap":       {outage, diskStalled(10, 18), "write_gap.max < 2s", "its disk stalled for 8"},
-		"timeouts on a busy runner":         {outage, crowded(0, 31, .8), "error_rate < 1%", ""},
-		"timeouts during a disk stall":      {outage, diskStalled(10, 18), "error_rate < 1%", "its disk stalled"},
-		"an outage on a busy runner":        {outage, crowded(0, 31, .1), "sustained >= 100/s", ""},
-		"a slow store, slightly delayed":    {steady, crowded(0, 31, .1), "p50 < 25ms", ""},
-		"a slow store, heavily delayed":     {steady, crowded(0, 31, .4), "p50 < 25ms", "other programs"},
-		"a slow store, delayed at times":    {steady, crowded(5, 10, 1), "p50 < 25ms", ""},
-		"a store that waits for itself":     {steady, ownWaits, "p50 < 25ms", ""},
-		"a slow store beside a disk stall":  {steady, diskStalled(10, 12), "p99 < 25ms", ""},
-		"a stall that the disk has caused":  {stall, diskStalled(10, 12), "max < 25ms", "its disk stalled for 2"},
-		"a stall at another time":           {stall, diskStalled(20, 22), "max < 25ms", ""},
-		"a stall by the store's own writes": {stall, ownWrites, "max < 25ms", ""},
-		"a shortfall during a disk stall":   {stall, diskStalled(10, 12), "sustained >= 100/s", "its disk stalled"},
-		"a shortfall at another time":       {stall, diskStalled(20, 22), "sustained >= 100/s", ""},
-		"a backlog that outlasts its cause": {backlog, crowded(10, 14, .5), "max < 500ms", "other programs"},
-		"a backlog before the delay":        {backlog, crowded(25, 29, .5), "max < 500ms", ""},
+		"a recovery on a busy runner":        {outage, crowded(0, 31, .3), "recovery.max < 10s", ""},
+		"a recovery without CPU time":        {outage, crowded(0, 31, .8), "recovery.max < 10s", "other programs used 2.0 cores"},
+		"a busy time before the failover":    {outage, crowded(0, 10, 1), "failover.max < 2s", ""},
+		"a busy time during the failover":    {outage, crowded(10, 13, 1), "failover.max < 2s", "other programs"},
+		"a disk stall before the gap":        {outage, diskStalled(1, 9), "write_gap.max < 2s", ""},
+		"a disk stall during the gap":        {outage, diskStalled(10, 18), "write_gap.max < 2s", "its disk stalled for 8"},
+		"a second gap without a stall":       {outage, diskStalled(10, 18), "write_gap.max < 1s", ""},
+		"a second shortfall without a stall": {twoStalls, diskStalled(10, 12), "sustained >= 100/s", ""},
+		"a lasting step, slightly delayed":   {step, crowded(0, 31, .03), "p50 < 100ms", ""},
+		"quick errors beside hiccups":        {quickErrors, hiccups, "error_rate < 1%", ""},
+		"timeouts on a busy runner":          {outage, crowded(0, 31, .8), "error_rate < 1%", ""},
+		"timeouts during a disk stall":       {outage, diskStalled(10, 18), "error_rate < 1%", "its disk stalled"},
+		"an outage on a busy runner":         {outage, crowded(0, 31, .1), "sustained >= 100/s", ""},
+		"a slow store, slightly delayed":     {steady, crowded(0, 31, .1), "p50 < 25ms", ""},
+		"a slow store, heavily delayed":      {steady, slowWakeups, "p50 < 25ms", "other programs"},
+		"a slow network on a busy machine":   {steady, crowded(0, 31, .8), "p50 < 10ms", ""},
+		"a slow store, delayed at times":     {steady, crowded(5, 10, 1), "p50 < 25ms", ""},
+		"a store that waits for itself":      {steady, ownWaits, "p50 < 25ms", ""},
+		"a slow store beside a disk stall":   {steady, diskStalled(10, 12), "p99 < 25ms", ""},
+		"a stall that the disk has caused":   {stall, diskStalled(10, 12), "max < 25ms", "its disk stalled for 2"},
+		"a stall at another time":            {stall, diskStalled(20, 22), "max < 25ms", ""},
+		"a stall by the store's own writes":  {stall, ownWrites, "max < 25ms", ""},
+		"a shortfall during a disk stall":    {stall, diskStalled(10, 12), "sustained >= 100/s", "its disk stalled"},
+		"a shortfall at another time":        {stall, diskStalled(20, 22), "sustained >= 100/s", ""},
+		"a backlog that outlasts its cause":  {backlog, crowded(10, 14, .5), "max < 500ms", "other programs"},
+		"a backlog before the delay":         {backlog, crowded(25, 29, .5), "max < 500ms", ""},
 	} {
 		if idle := judge(t, test.expr, test.facts); idle.Verdict != claims.Missed {
 			t.Errorf("%s: on an idle machine, %s is %s: %s", name, test.expr, idle.Verdict, idle.Why)
@@ -126,6 +149,19 @@ func TestALateGeneratorOnlyExcusesItsOwnDelay(t *testing.T) {
 		facts.Recording.Slips.Record(test.late)
 		if j := judge(t, test.expr, facts); j.Verdict != test.want || j.Busy {
 			t.Errorf("%s with requests that leave %v late: %s, %s", test.expr, test.late, j.Verdict, j.Why)
+		}
+	}
+}
+
+// One stall makes the confidence interval wide, but it has happened.
+func TestAnOutageIsAMeasurement(t *testing.T) {
+	facts := claims.Facts{
+		Recording:   putsTimingOut(time.Minute, stallingUntil(15*time.Second)),
+		Unavailable: func(string) (time.Duration, bool) { return 5 * time.Second, true },
+	}
+	for expr, want := range map[string]claims.Verdict{"p95 < 2s": claims.Missed, "mean < 100ms": claims.Missed, "p50 < 10ms": claims.Met} {
+		if j := judge(t, expr, facts); j.Verdict != want {
+			t.Errorf("%s is %s at %s: %s", expr, j.Verdict, j.ShowValue(), j.Why)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func (j *Judged) percentile(f Facts) {
 	r := f.Recording
 	h := j.histogram(f)
 	if j.N = h.Count(); j.N == 0 {
-		j.inconclusive("no %s completed in %s", j.opName(), j.place())
+		j.lackSamples("no %s completed in %s", j.opName(), j.place())
 		return
 	}
 	q := j.Metric.Quantile
@@ -48,7 +48,7 @@ func (j *Judged) percentile(f Facts) {
 	s := latencies(r, j.filter(), false)
 	if tail := float64(j.N) * (1 - q); !h.Supports(q) {
 		j.Value, j.unsupported = s.quantile(q)(s.once()), true
-		j.inconclusive("%d samples are too few for %s", j.N, j.Metric.Name)
+		j.lackSamples("%d samples are too few for %s", j.N, j.Metric.Name)
 		j.wait(float64(len(s.seconds)) * (latency.LeastBeyond/tail - 1))
 		return
 	}
@@ -102,13 +102,13 @@ func (j *Judged) rate(f Facts) {
 	}
 	switch {
 	case j.N == 0 && j.due(r) == 0:
-		j.inconclusive("no %s was sent in %s", j.opName(), j.place())
+		j.lackSamples("no %s was sent in %s", j.opName(), j.place())
 		return
 	case j.observed && j.Sign != "==": // for "== 0/s", answers that were in flight when the phase began don't count
 		j.exactly(r.Rate(j.Op, j.Phase))
 		j.allowForDraw(f)
 	case len(s.seconds) == 0:
-		j.inconclusive("less than a second was measured in %s", j.place())
+		j.lackSeconds("less than a second was measured in %s", j.place())
 		return
 	default:
 		j.estimate(s, s.mean)
@@ -145,7 +145,7 @@ func (j *Judged) mean(f Facts) {
 	h := j.histogram(f)
 	j.N, j.AtLeast = h.Count(), h.Unanswered() > 0
 	if j.N == 0 {
-		j.inconclusive("no %s completed in %s", j.opName(), j.place())
+		j.lackSamples("no %s completed in %s", j.opName(), j.place())
 		return
 	}
 	if j.valueOnly() {
@@ -170,7 +170,7 @@ func observedLatency(statistic func(*latency.Histogram) time.Duration) measure {
 	return func(j *Judged, f Facts) {
 		h := j.histogram(f)
 		if j.N = h.Count(); j.N == 0 {
-			j.inconclusive("no %s completed in %s", j.opName(), j.place())
+			j.lackSamples("no %s completed in %s", j.opName(), j.place())
 			return
 		}
 		j.exactly(float64(statistic(h)))

@@ -50,6 +50,7 @@ func (j *Judged) ratio(f Facts) {
 	}
 	switch {
 	case a.Verdict != Met || b.Verdict != Met:
+		j.TooShort, j.TooFew = a.TooShort || b.TooShort, a.TooFew || b.TooFew
 		if j.Why, j.Longer = a.Why, max(a.Longer, b.Longer); a.Verdict == Met {
 			j.Why = b.Why
 		}

@@ -46,7 +46,7 @@ func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
 	resolvable := seen > 0 || j.Limit*float64(j.N) >= 1
 	switch {
 	case j.N == 0:
-		j.inconclusive("no %s was sent in %s", j.opName(), j.place())
+		j.lackSamples("no %s was sent in %s", j.opName(), j.place())
 	case j.Limit == 0 || j.observed && resolvable:
 		j.exactly(float64(seen) / float64(j.N))
 	case seen == 0:

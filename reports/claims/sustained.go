@@ -41,7 +41,7 @@ func (j *Judged) sustained(f Facts) {
 	j.Value, j.Why = offered, fmt.Sprintf("kept up for %d s", whole.Seconds)
 	short, fellBehind := j.shortfall(flow)
 	if fellBehind {
-		j.Value, j.stretch = min(short.Rate(), offered), short
+		j.Value = min(short.Rate(), offered)
 		j.Why = fmt.Sprintf("from %d s to %d s, the store completed %s of %s planned operations",
 			short.From, short.To, Thousands(round(short.Answered)), Thousands(round(short.Due)))
 	}
@@ -64,7 +64,7 @@ func (j *Judged) sustained(f Facts) {
 	case errors > errorShare:
 		j.Verdict, j.Why = Missed, units.ShowShare(errors)+" were rejected or got no response"
 	case whole.Seconds < leastSeconds && j.Metric.Name == "sustained":
-		j.inconclusive("only %d s were measured in %s", whole.Seconds, j.place())
+		j.lackSeconds("only %d s were measured in %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
 	case j.mayFallBehind(flow):
 		j.inconclusive("the backlog grew, but too little to rule out chance")

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -51,10 +53,14 @@ func (j *Judged) undelayed(f Facts) float64 {
 	case !m.PerOp || m.Name == "stddev": // nothing says in which seconds the slow ones were
 		r := f.Recording
 		d, value := f.Delays.During(r.Start, r.Start+r.Length), time.Duration(j.Value)
+		if m.Name == "members.cpu_per_op" { // waiting takes no CPU time
+			return j.Value / (1 + (sharedResources-1)*min(1, d.Share(d.Others)))
+		}
 		if m.Quantile == 0 && !m.PerOp { // a mean
 			return j.Value * (1 - d.Share(d.Requests))
 		}
-		return max(0, float64(value-d.OfRequest(value, j.quantile(), 1-j.quantile())-j.lateness(f)))
+		added := d.Of(delay.Request{Latency: value, Quantile: j.quantile(), Slower: 1 - j.quantile(), Rate: r.Offered})
+		return max(0, float64(value-added-j.lateness(f)))
 	case m.Name == "mean":
 		return meanOf(j.undelayedLatencies(f))
 	}
@@ -95,15 +101,17 @@ func undelayedEvent(f Facts, from time.Duration, took float64) float64 {
 	return max(0, took-float64(lost))
 }
 
-func (j *Judged) undelayedGap(f Facts) float64 {
-	if f.GapStart == nil {
+func (j *Judged) undelayedGap(f Facts) (longest float64) {
+	if f.Gaps == nil {
 		return j.Value
 	}
-	unit := 1.0
-	if j.Unit == Elections {
-		unit = float64(f.ElectionTimeout)
+	for _, gap := range f.Gaps(j.Metric.Name, j.Phase) {
+		longest = max(longest, undelayedEvent(f, gap.From, gap.lower()))
 	}
-	return undelayedEvent(f, f.GapStart(j.Metric.Name, j.Phase), j.Value*unit) / unit
+	if j.Unit == Elections {
+		return longest / float64(f.ElectionTimeout)
+	}
+	return longest
 }
 
 // undelayedLatencies returns the claim's latencies, each without what the machine may have added in its second.
@@ -111,22 +119,20 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 	r := f.Recording
 	s, at := latencies(r, j.filter(), false), places(r, j.Phase)
 	numbers := slices.Sorted(maps.Keys(at))
-	bySecond := make([][]wait, len(numbers))
-	for i := range numbers {
-		bySecond[i] = sample{s.seconds[i : i+1]}.waits([]int64{1})
-	}
 	step, late := time.Duration(max(1, r.Step))*time.Second, j.lateness(f)
-	queued := queuedByMachine(f, numbers, bySecond)
+	queued := queuedByMachine(f, numbers, s)
 	for i, number := range numbers {
 		due := r.Start + time.Duration(number)*time.Second
 		brief := f.Delays.During(due-drainTime, due+step+drainTime)
-		all, slower := sortWaits(bySecond[i]), int64(0)
-		for _, w := range slices.Backward(bySecond[i]) {
+		waits := sample{s.seconds[i : i+1]}.waits([]int64{1})
+		all, slower := sortWaits(waits), int64(0)
+		for _, w := range slices.Backward(waits) {
 			took, d := time.Duration(w.ns), brief
 			if took > drainTime {
 				d = f.Delays.During(due-drainTime, due+step+took)
 			}
-			added := d.OfRequest(took, j.quantile(), float64(slower)/float64(all)*d.Share(step))
+			rank := float64(slower+w.count/2) / float64(all)
+			added := d.Of(delay.Request{Latency: took, Quantile: j.quantile(), Slower: rank * d.Share(step), Rate: r.Offered})
 			slower += w.count
 			undelayed = append(undelayed, wait{float64(max(0, took-added-queued[i]-late)), w.count})
 		}
@@ -139,29 +145,39 @@ const drainTime = 250 * time.Millisecond
 
 // queuedByMachine returns for each second how long its requests may have queued behind work that the machine had held up earlier. Even the
 // fastest request of a second waits in a standing queue, so that one shows its length (Nichols and Jacobson 2012, "Controlling Queue Delay").
-func queuedByMachine(f Facts, numbers []int, bySecond [][]wait) []time.Duration {
+func queuedByMachine(f Facts, numbers []int, s sample) []time.Duration {
 	r, queued := f.Recording, make([]time.Duration, len(numbers))
 	if !r.Open { // a closed loop has no backlog
 		return queued
 	}
 	fastest, unqueued := make([]time.Duration, len(numbers)), time.Duration(math.MaxInt64)
-	for i, waits := range bySecond {
-		if fastest[i] = math.MaxInt64; len(waits) > 0 {
-			fastest[i] = time.Duration(quantileOf(waits, 0))
+	for i, second := range s.seconds {
+		if fastest[i] = second.fastest(); fastest[i] > 0 {
+			unqueued = min(unqueued, fastest[i])
 		}
-		unqueued = min(unqueued, fastest[i])
 	}
 	if r.Flow(latency.All, latency.All).Growing() { // the queue may be older than the load
 		unqueued = 0
 	}
-	var carried, since time.Duration
+	// The machine is only blamed for as much of the queue's growth as it has delayed the store at that time.
+	var standing, carried, since time.Duration
 	for i, number := range numbers {
-		until := r.Start + time.Duration(number+1)*time.Second
-		before := carried
-		carried, since = min(fastest[i]-unqueued, carried+f.Delays.During(since, until).Capacity), until
+		from, before := r.Start+time.Duration(number)*time.Second, carried
+		if fastest[i] > 0 { // timeouts don't show how long a queue is
+			growth := max(0, fastest[i]-unqueued-standing)
+			standing = fastest[i] - unqueued
+			carried, since = min(standing, carried+min(growth, f.Delays.During(since, from+time.Second).Capacity)), from
+		}
 		queued[i] = max(before, carried)
 	}
 	return queued
+}
+
+// fastest returns the latency of the second's fastest successful operation, or 0 if there is none.
+func (s second) fastest() (least time.Duration) {
+	succeeded := slices.DeleteFunc(slices.Clone(s.measured), func(slice *latency.Slice) bool { return slice.Outcome != history.OK })
+	latency.Buckets(succeeded, latency.Due, func(ns, _ int64) { least = min(cmp.Or(least, math.MaxInt64), time.Duration(ns)) })
+	return least
 }
 
 // undelayedRate returns the highest rate that the store might have reached.
@@ -172,20 +188,24 @@ func (j *Judged) undelayedRate(f Facts) float64 {
 	}
 	// A store that could serve the load on an idle machine falls behind by no more than the share of its time that it loses.
 	flow := r.Flow(j.Op, j.Phase)
-	var regained, seconds float64
+	regained := 0.0
 	for i, number := range flow.Seconds {
-		if j.stretch.Seconds > 0 && (number < j.stretch.From || number >= j.stretch.To) {
-			continue
-		}
 		from := r.Start + time.Duration(number)*time.Second
 		d := f.Delays.During(from, from+time.Second)
-		regained += min(max(0, flow.Due[i]-flow.Answered[i]-flow.Errors[i]), flow.Due[i]*sharedResources*d.Share(d.Member))
-		seconds++
+		answers := min(max(0, flow.Due[i]-flow.Answered[i]-flow.Errors[i]), flow.Due[i]*sharedResources*d.Share(d.Member))
+		flow.Answered[i] += answers
+		regained += answers
 	}
 	if regained == 0 {
 		return j.Value
 	}
-	return j.Value*(1+paceTolerance) + regained/seconds
+	if j.Metric.Name != "sustained" {
+		return j.Value*(1+paceTolerance) + regained/float64(len(flow.Seconds))
+	}
+	if short, fellBehind := j.shortfall(flow); fellBehind {
+		return max(j.Value, short.Rate())
+	}
+	return j.offered(f, flow) * (1 + paceTolerance)
 }
 
 // sharedResources allows for the caches and the hardware threads that other programs use, too. No wait shows that.
@@ -194,11 +214,15 @@ const sharedResources = 1.2
 // lostShare returns the share of its capacity that the run lost to the machine in the claim's phase.
 func (j *Judged) lostShare(f Facts) float64 {
 	r := f.Recording
-	seconds, sum := r.Seconds(j.Phase, false), 0.0
-	for _, number := range seconds {
-		from := r.Start + time.Duration(number)*time.Second
-		d := f.Delays.During(from, from+time.Second)
-		sum += d.Share(d.Capacity)
+	var lost, all time.Duration
+	for seconds := r.Seconds(j.Phase, false); len(seconds) > 0; {
+		n := 1
+		for n < len(seconds) && seconds[n] == seconds[0]+n {
+			n++
+		}
+		from := time.Duration(seconds[0]) * time.Second
+		d := f.Delays.During(r.Start+from, r.Start+min(r.Length, from+time.Duration(n)*time.Second))
+		lost, all, seconds = lost+d.Capacity, all+d.Span, seconds[n:]
 	}
-	return sum / float64(max(1, len(seconds)))
+	return float64(lost) / float64(max(1, all))
 }

@@ -85,3 +85,18 @@ func TestHeadline(t *testing.T) {
 		}
 	}
 }
+
+// A stalled disk gets a warning without any claim, unless the members don't use the disk.
+func TestAStalledDiskGetsAWarning(t *testing.T) {
+	h := example.Run(example.Options{Seed: 1, Length: 5 * time.Second})
+	start := h.Meta.LoadStart
+	stall := delay.Interval{From: start, To: start + time.Second, Disk: 600 * time.Millisecond, LongestSync: 500 * time.Millisecond, OwnBytes: 1e6, AllBytes: 400e6}
+	for written, want := range map[int64]string{1e6: "the machine was busy: its disk stalled for 600 ms in total", 0: ""} {
+		h.Statuses = []history.Status{{Node: "n1", Up: true, Usage: &history.Usage{From: stall.From, To: stall.To, Memory: 1e6, Written: written}}}
+		machine := summary.Fidelity{Cores: 2, Delays: &delay.Record{Cores: 2, Intervals: []delay.Interval{stall}}}
+		s := summary.Summarise(h, example.Passed(h), summary.Options{Fidelity: machine})
+		if delayed := s.Document().Delayed["write.p99"]; s.Untrusted() != want || (delayed > 0) != (want != "") {
+			t.Errorf("with %d bytes written: %q, and %g of the p99 is delay", written, s.Untrusted(), delayed)
+		}
+	}
+}

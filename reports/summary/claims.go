@@ -46,14 +46,16 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 			return longestIn(s.Leaderless, s.Latency, phase).Length(), true
 		}
 	}
-	facts.GapStart = func(metric, phase string) time.Duration {
-		switch metric {
-		case "unavailable.max":
-			return t.silences.in(phase).From
-		case "write_gap.max":
-			return t.writes.in(phase).From
+	facts.Gaps = func(metric, phase string) (gaps []claims.Recovery) {
+		spans := s.Leaderless
+		if tally := map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes.silences}[metric]; tally != nil {
+			spans = append([]Span{tally.in(phase)}, tally.notable...)
 		}
-		return longestIn(s.Leaderless, s.Latency, phase).From
+		for _, span := range spans {
+			part := longestIn([]Span{span}, s.Latency, phase)
+			gaps = append(gaps, claims.Recovery{From: part.From, FirstOK: part.Length()})
+		}
+		return gaps
 	}
 	for _, f := range s.Faults {
 		r := claims.Recovery{
@@ -69,7 +71,6 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	if s.Measured() || s.Work != nil {
 		s.figures = claims.Figures(facts, t.claims)
 	}
-	s.delayed = s.delayedShares(facts, t.claims)
 	for _, c := range t.claims {
 		facts := facts
 		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase).Length()) {
@@ -85,6 +86,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		s.Claims = append(s.Claims, judged)
 	}
 	s.acceptClaimedOutage(facts)
+	s.delayed = s.delayedShares(facts, t.claims)
 }
 
 func isClaimed(stated []claims.Claim, metric string) bool {

@@ -30,6 +30,12 @@ func (s *Summary) judgeHeldRate() {
 func (s *Summary) decideByBacklog(c *claims.Judged) {
 	flow, stated := s.Latency.Flow(latency.All, latency.All), c.Verdict
 	trend, start := flow.Trend(), s.Latency.Start
+	// The trend misses an outage in the first or last seconds. The whole flow has that, apart from what was rightly in flight at its end.
+	whole := flow.Whole()
+	whole.Answered += flow.Noise + s.Latency.Offered*s.Latency.Latency(latency.All, latency.All, latency.Send).Quantile(.5).Seconds()
+	if trend.Due > 0 && trend.Answered >= heldrate.Share*trend.Due {
+		trend = whole
+	}
 	d := s.delays.During(start+time.Duration(trend.From)*time.Second, start+time.Duration(trend.To)*time.Second)
 	switch {
 	case stated == claims.Met || trend.Due == 0 || len(flow.Seconds) < claims.Block:
@@ -38,7 +44,7 @@ func (s *Summary) decideByBacklog(c *claims.Judged) {
 	case s.Limited() != "":
 		c.Verdict, c.Why = claims.Inconclusive, s.Limited()
 	case trend.Answered >= heldrate.Share*trend.Due*(1-d.Share(d.Member)):
-		c.Verdict, c.Why, c.Busy = claims.Inconclusive, machineBusy+claims.DescribeDelay(d), true
+		c.Verdict, c.Why, c.Busy = claims.Inconclusive, claims.MachineBusy+claims.DescribeDelay(d), true
 	case stated != claims.Missed:
 		c.Verdict, c.Why, c.Limited = claims.Missed, "the store did not keep up with the planned rate", false
 	}

@@ -42,7 +42,7 @@ func (s *Summary) SayLeaders() string {
 		return plural(s.LeadersSeen-s.reelections, "leader") + ", " + plural(s.reelections, "re-election")
 	case s.LeadersSeen > 0:
 		return plural(s.LeadersSeen-s.reelections, "leader")
-	case len(s.Lanes) > 1 && s.Meta.Origin != "":
+	case len(s.Lanes) > 1 && s.Meta.Origin == "started": // nobody may have asked a running store
 		return "no leader seen"
 	}
 	return ""

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -21,10 +22,18 @@ func (s *Summary) Limited() string {
 	if len(s.Storm) > 0 { // no number of clients would be enough for that
 		phase = latency.Quiet
 	}
-	if why := s.fewClients(); why != "" && s.Latency.Delayed(latency.All, phase) && !s.brieflyCapped() {
+	if why := s.fewClients(); why != "" && s.Latency.Delayed(latency.All, phase) && !s.brieflyCapped() && !s.waitedForOutage() {
 		return why
 	}
 	return ""
+}
+
+// waitedForOutage reports whether operations only waited for a client because the store fell silent without a fault, or then had to work off
+// that backlog, and no claim depends on those waits.
+func (s *Summary) waitedForOutage() bool {
+	const withDraining = 3
+	explained := float64(s.Meta.Waited) <= withDraining*s.Latency.Offered*s.silence.Length().Seconds()
+	return len(s.Faults) == 0 && explained && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited })
 }
 
 const ourLimit = "Whitewater was the bottleneck: "

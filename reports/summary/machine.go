@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -16,10 +17,8 @@ const (
 	stallLimit = .01 // that much decides a p99
 )
 
-const machineBusy = "the machine was busy: "
-
 // machineDelays returns the delays that can have affected the load, or nil if there were none.
-func (s *Summary) machineDelays(hasWrites bool) *delay.Record {
+func (s *Summary) machineDelays(statuses []history.Status, hasWrites bool) *delay.Record {
 	f := s.Fidelity
 	delays := f.Delays
 	if delays == nil {
@@ -27,13 +26,21 @@ func (s *Summary) machineDelays(hasWrites bool) *delay.Record {
 		used := delay.Usage{Cores: cores, Own: f.AllCPU - f.OtherCPU, Others: max(f.OtherCPU, f.OtherCPUPeak), Stolen: f.Steal * float64(cores)}
 		delays = delay.Estimate(s.loadEnd(), used)
 	}
-	if !hasWrites && len(s.Faults) == 0 {
+	if len(s.Faults) == 0 && (!hasWrites || keptInMemory(statuses, delays)) {
 		delays = delays.WithoutDisk()
 	}
 	if len(delays.Intervals) == 0 {
 		return nil
 	}
 	return delays
+}
+
+// keptInMemory reports whether the members are known to have written nothing to their disks during the load.
+func keptInMemory(statuses []history.Status, delays *delay.Record) bool {
+	counted := slices.ContainsFunc(delays.Intervals, func(in delay.Interval) bool { return in.OwnBytes > 0 })
+	measured := slices.ContainsFunc(statuses, func(s history.Status) bool { return s.Usage != nil && s.Usage.Memory > 0 })
+	wrote := slices.ContainsFunc(statuses, func(s history.Status) bool { return s.Usage != nil && s.Usage.Written > 0 })
+	return counted && measured && !wrote
 }
 
 func (s *Summary) delayOfLoad() delay.Delay { return s.delays.During(s.Latency.Start, s.loadEnd()) }
@@ -46,13 +53,14 @@ func (s *Summary) Busy() string {
 	if s.delays == nil {
 		return ""
 	}
-	if d := s.delayOfLoad(); waitedLong(d) || stalledLong(d) {
-		return claims.DescribeDelay(d)
+	d := s.delayOfLoad()
+	if !waitedLong(d) && !stalledLong(d) && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Busy }) {
+		return ""
 	}
-	if slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Busy }) {
-		return claims.DescribeDelay(s.delays.During(0, s.loadEnd()))
+	if d.Capacity == 0 { // the cause was before or after the load
+		d = s.delays.During(0, max(s.loadEnd(), s.Meta.Converged))
 	}
-	return ""
+	return claims.DescribeDelay(d)
 }
 
 // delayedShares returns Document.Delayed, for the figures that decide a comparison.

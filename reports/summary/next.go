@@ -202,7 +202,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
 	case s.Limited() != "" && s.Busy() == "" && c.Lighter != "":
 		return []Step{{c.Lighter, "measures a lighter load, which Whitewater can send on this machine"}}
-	case (s.Untrusted() != "" || s.Busy() != "") && !slices.ContainsFunc(s.Claims, needsLongerRun):
+	case s.Untrusted() != "" && !slices.ContainsFunc(s.Claims, needsLongerRun):
 		return []Step{c.again("measures again; stop other programs on this machine first")}
 	}
 	var more time.Duration

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -14,18 +15,27 @@ type silences struct {
 	at      time.Duration   // of the last answer
 	waiting []time.Duration // answers whose phases aren't known yet
 	longest Span
+	notable []Span          // the longest few, in descending order
 	inPhase map[string]Span // the longest part of one
 	least   time.Duration   // no span up to this length is the longest of anything before the next phase begins
 	until   time.Duration   // when that is
 }
+
+// notableGaps is how many spans are kept, in case the machine has caused the longest ones.
+const notableGaps = 32
 
 // add takes the next answers, in order, and the phases before a moment.
 func (s *silences) add(answers []time.Duration, phases []history.Phase, known time.Duration) {
 	s.waiting = append(s.waiting, answers...)
 	n, _ := slices.BinarySearch(s.waiting, known)
 	for _, answer := range s.waiting[:n] {
-		if gap := (Span{s.at, answer}); gap.Length() > s.least || gap.To > s.until {
+		gap := Span{s.at, answer}
+		if gap.Length() > s.least || gap.To > s.until {
 			s.measure(gap, phases)
+		}
+		if len(s.notable) < notableGaps || gap.Length() > s.notable[notableGaps-1].Length() {
+			at := sort.Search(len(s.notable), func(i int) bool { return s.notable[i].Length() < gap.Length() })
+			s.notable = slices.Insert(s.notable, at, gap)[:min(len(s.notable)+1, notableGaps)]
 		}
 		s.at = answer
 	}

@@ -150,7 +150,7 @@ type Fidelity struct {
 	// What processes used of the processors during the load, in cores; zeros = not measured.
 	AllCPU         float64 // all of them, on average
 	OtherCPU       float64 // other programs, on average
-	OtherCPUPeak   float64 // other programs, in the busiest two seconds
+	OtherCPUPeak   float64 // other programs, in the busiest second
 	ProgramCPU     float64 `json:",omitempty"` // the client programs
 	ProgramCPUPeak float64 `json:",omitempty"` // the busiest of their processes
 	// Delays says when the machine kept the run waiting; nil = it wasn't measured.
@@ -236,7 +236,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		s.Points = t.points.points()
 	}
 	s.Cluster = members(h)
-	s.delays = s.machineDelays(t.writes.sent)
+	s.delays = s.machineDelays(h.Statuses, t.writes.sent)
 	s.Trust = s.trust()
 	s.Story = throughputStory(s, t.silences.longest)
 	s.silence = s.notable(t.silences.longest)

@@ -93,7 +93,7 @@ func (s *Summary) exceeded(names ...string) string {
 // Untrusted says why this run's latencies cannot be trusted, or "".
 func (s *Summary) Untrusted() string {
 	if busy := s.Busy(); busy != "" {
-		return machineBusy + busy
+		return claims.MachineBusy + busy
 	}
 	return s.ownLateness()
 }

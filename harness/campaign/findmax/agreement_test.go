@@ -72,3 +72,15 @@ func TestAStepThatNoCheckJudgedIsNotMet(t *testing.T) {
 		t.Errorf("the run is %s, and the step %+v", sum.Verdict, st)
 	}
 }
+
+func TestAStoreThatDiesLateMissesItsStep(t *testing.T) {
+	h := randomArrivals(1, time.Millisecond)
+	for i := range h.Ops {
+		if op := &h.Ops[i]; op.Due > 17*time.Second {
+			op.Result, op.Return = history.Result{Error: history.DeadlineExceeded}, op.Call+5*time.Second
+		}
+	}
+	if st, sum := firstStep(t, h, checker.Pass); sum.Exit != reports.ExitClaim || st.Met {
+		t.Errorf("the run is %s (%s), and the step %+v", sum.Verdict, sum.Reason, st)
+	}
+}

@@ -2,7 +2,6 @@ package findmax
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -31,7 +30,7 @@ func deadEnd(sum *reports.Summary) string {
 		case c.Verdict != claims.Inconclusive || c.Limited:
 		case c.NeededRate > 0:
 			return fmt.Sprintf("the rate is too low to evaluate the claims; start from a --rate of at least %.0f/s", c.NeededRate)
-		case lacksSeconds(c):
+		case c.TooShort:
 			return tooShort + longerDuration(sum, c)
 		case lacksSamples(c):
 			return tooShort + longerDuration(sum, c) + ", or a higher --rate"
@@ -42,14 +41,9 @@ func deadEnd(sum *reports.Summary) string {
 	return ""
 }
 
-func lacksSeconds(c claims.Judged) bool {
-	return strings.Contains(c.Why, " s were measured") || strings.HasPrefix(c.Why, "less than a second")
-}
-
 func lacksSamples(c claims.Judged) bool {
-	hasNone := strings.Contains(c.Why, " completed in ") || strings.Contains(c.Why, " was sent in ")
 	cannotResolveShare := c.Unit == claims.Share && c.Value == 0 && c.Longer > 0
-	return hasNone || cannotResolveShare || strings.Contains(c.Why, "too few")
+	return c.TooFew || cannotResolveShare
 }
 
 // longerDuration returns a duration that may decide a claim. It is always longer than the run was.

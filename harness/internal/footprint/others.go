@@ -61,6 +61,7 @@ func (o *others) start(now func() time.Duration) (endLoad func()) {
 func (o *others) follow(ctx context.Context, last sample, now func() time.Duration, loadEnded <-chan struct{}) {
 	tick := time.NewTicker(sampleEvery)
 	defer tick.Stop()
+	var before delay.Interval
 	for over := false; !over; {
 		loading := loadEnded != nil
 		select {
@@ -72,12 +73,13 @@ func (o *others) follow(ctx context.Context, last sample, now func() time.Durati
 		}
 		next := takeSample(now())
 		interval := next.since(last)
+		interval.OwnBytes, interval.AllBytes = max(interval.OwnBytes, before.OwnBytes/2), max(interval.AllBytes, before.AllBytes/2)
 		o.stalls.drainInto(&interval)
 		o.delays.Add(interval)
 		if loading && next.counted && last.counted {
 			o.addCPU(interval)
 		}
-		last = next
+		last, before = next, interval
 	}
 }
 
@@ -142,6 +144,9 @@ func (s sample) since(earlier sample) delay.Interval {
 		if pid != os.Getpid() {
 			in.MemberWaited = max(in.MemberWaited, waited)
 		}
+	}
+	if in.Wakeups == 0 { // this process has just woken up, so the kernel doesn't count that
+		in.EstimateWaits(s.usage.Cores)
 	}
 	return in
 }

@@ -20,12 +20,16 @@ type Delay struct {
 	// Requests is the time for which a request may have been held up if it lasted for the whole span. It includes the queues that waits cause.
 	Requests time.Duration
 
+	// Waited is the sum of all threads' waits for a CPU.
+	Waited time.Duration
 	// Wakeup is the mean wait for a CPU in the worst interval, and LongestStall the longest time for which anything stood still.
 	Wakeup, LongestStall time.Duration
 	// Others is the CPU time of other programs, and Stolen that of other virtual machines.
 	Others, Stolen time.Duration
 	// Frozen is the part of Stalled in which the whole machine stood still.
 	Frozen time.Duration
+
+	estimated bool // some of the waits for a CPU weren't measured
 }
 
 // These factors were fitted to the first half of the recordings in harness/calibration/testdata.
@@ -34,6 +38,8 @@ const (
 	queueing = 2
 	// wakeupsPerRequest is how often a request is assumed to wait for a CPU on its way through a cluster.
 	wakeupsPerRequest = 10
+	// batching is how many times as long a request may wait for the requests that are served before it or with it.
+	batching = 10
 	// tailFactor is how many times longer than the mean the slowest of those waits are.
 	tailFactor = 20
 	// stallsPerRequest is how often a request may wait for a stalled disk: behind an earlier write, on the leader, and on a follower.
@@ -60,15 +66,18 @@ func (r *Record) During(from, to time.Duration) Delay {
 	return sum
 }
 
-// add adds a part of an interval. Waits for a CPU are spread evenly over it, but a stall may lie anywhere.
+// add adds a part of an interval. Waits for a CPU are spread evenly over it, but its longest stall may lie anywhere.
 func (d *Delay) add(in Delay, overlap time.Duration) {
-	part, stalled := in.Share(overlap), min(in.Stalled, overlap)
+	part := in.Share(overlap)
+	stalled := min(in.Stalled, overlap, scale(in.Stalled, part)+2*in.LongestStall)
 	withStall := func(lost time.Duration) time.Duration { return min(overlap, stalled+scale(lost-in.Stalled, part)) }
 	d.Stalled += stalled
 	d.Frozen += min(in.Frozen, stalled)
 	d.Member += withStall(in.Member)
 	d.Capacity += withStall(in.Capacity)
 	d.Requests += withStall(in.Requests)
+	d.estimated = d.estimated || in.estimated
+	d.Waited += scale(in.Waited, part)
 	d.Others += scale(in.Others, part)
 	d.Stolen += scale(in.Stolen, part)
 	d.Wakeup, d.LongestStall = max(d.Wakeup, in.Wakeup), max(d.LongestStall, in.LongestStall)
@@ -76,7 +85,7 @@ func (d *Delay) add(in Delay, overlap time.Duration) {
 
 // delay attributes the waits of an interval. Whoever used the CPUs or the disk has caused them, in proportion.
 func (in Interval) delay(cores int) Delay {
-	d := Delay{Span: in.To - in.From, Others: in.Others, Stolen: in.Stolen, Frozen: in.Frozen}
+	d := Delay{Span: in.To - in.From, Others: in.Others, Stolen: in.Stolen, estimated: in.Estimated}
 	if d.Span <= 0 {
 		return Delay{}
 	}
@@ -86,26 +95,41 @@ func (in Interval) delay(cores int) Delay {
 		diskBlame = max(0, 1-journaled*float64(in.OwnBytes)/float64(max(1, in.AllBytes)))
 	}
 	stolen := in.Stolen / time.Duration(max(1, cores))
-	d.Stalled = min(d.Span, in.Frozen+scale(in.Disk, diskBlame))
+	d.Frozen = max(0, min(in.Frozen, d.Span-in.Own/time.Duration(max(1, cores)))) // the run may have kept all CPUs busy by itself
+	d.Stalled = min(d.Span, d.Frozen+scale(in.Disk, diskBlame))
+	d.Waited = scale(in.Waited, cpuBlame)
 	d.Member = min(d.Span, d.Stalled+stolen+scale(min(in.MemberWaited, d.Span), cpuBlame))
 	d.Capacity = min(d.Span, d.Stalled+stolen+scale(min(in.Waited, d.Span), cpuBlame))
-	d.Requests = min(d.Span, d.Stalled+scale(stolen+scale(in.Waited, cpuBlame), queueing))
-	d.Wakeup = scale(in.Waited, cpuBlame) / time.Duration(max(1, in.Wakeups))
-	d.LongestStall = max(in.Frozen, scale(in.LongestSync, diskBlame))
+	d.Requests = min(d.Span, d.Stalled+scale(stolen+min(d.Waited, in.Others), queueing))
+	d.Wakeup = d.Waited / time.Duration(max(1, in.Wakeups))
+	d.LongestStall = max(d.Frozen, scale(in.LongestSync, diskBlame))
 	return d
 }
 
 // Share returns a time as a share of the span.
 func (d Delay) Share(lost time.Duration) float64 { return float64(lost) / float64(max(1, d.Span)) }
 
-// OfRequest returns the most that the machine may have added to a latency within the span. The slowest requests are those that happened to
-// wait longest, so it depends on the quantile that the latency stands for, and on the share of the span's requests that were slower.
-func (d Delay) OfRequest(latency time.Duration, quantile, slower float64) time.Duration {
-	added := scale(latency, d.Share(d.Requests)) + scale(d.Wakeup, wakeupsPerRequest*min(tailFactor, .5/(1-quantile)))
-	if slower <= d.Share(stallsPerRequest*d.Stalled+unprobed+latency) {
+// Request describes a request within a span.
+type Request struct {
+	Latency time.Duration
+	// Quantile is the one that the latency stands for: the slowest requests are those that happened to wait longest.
+	Quantile float64
+	Slower   float64 // the share of the span's requests that took longer
+	Rate     float64 // of all requests, per second
+}
+
+// Of returns the most that the machine may have added to a request's latency.
+func (d Delay) Of(r Request) time.Duration {
+	waits := scale(d.Wakeup, wakeupsPerRequest*min(tailFactor, .5/(1-r.Quantile)))
+	queued := scale(r.Latency, d.Share(d.Requests-d.Stalled))
+	if !d.estimated { // time on the network or in a timer doesn't grow on a busy machine, so the request's own waits limit that
+		queued = min(queued, scale(waits, batching)+scale(time.Second, d.Share(d.Waited)/max(1, r.Rate))+scale(r.Latency, d.Share(d.Stolen)))
+	}
+	added := waits + queued + scale(r.Latency, d.Share(d.Stalled))
+	if r.Slower <= d.Share(stallsPerRequest*d.Stalled+unprobed+r.Latency) {
 		added += stallsPerRequest * d.LongestStall
 	}
-	return min(latency, added)
+	return min(r.Latency, added)
 }
 
 // unprobed is the time between two syncs of the disk probe, in which other requests may have met the same trouble.

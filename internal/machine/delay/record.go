@@ -27,11 +27,14 @@ type Interval struct {
 	Wakeups int64         `json:"wakeups,omitempty"`
 	// MemberWaited is the same for the threads of the member that waited longest.
 	MemberWaited time.Duration `json:"member_waited,omitempty"`
+	// Estimated says that these waits weren't measured.
+	Estimated bool `json:"estimated,omitempty"`
 
 	// Disk is how long the disk was stalled, and LongestSync the most by which one fsync was late.
 	Disk        time.Duration `json:"disk,omitempty"`
 	LongestSync time.Duration `json:"longest_sync,omitempty"`
-	// OwnBytes is what the run read from and wrote to storage, and AllBytes what the whole machine did.
+	// OwnBytes is what the run read from and wrote to storage, and AllBytes what the whole machine did. The disk needs some
+	// seconds for a burst, so each is at least half of the one before.
 	OwnBytes int64 `json:"own_bytes,omitempty"`
 	AllBytes int64 `json:"all_bytes,omitempty"`
 }
@@ -75,6 +78,7 @@ func (in *Interval) extend(next Interval) {
 	in.Waited += next.Waited
 	in.Wakeups += next.Wakeups
 	in.MemberWaited += next.MemberWaited
+	in.Estimated = in.Estimated || next.Estimated
 	in.Disk += next.Disk
 	in.LongestSync = max(in.LongestSync, next.LongestSync)
 	in.OwnBytes += next.OwnBytes
@@ -100,17 +104,22 @@ type Usage struct {
 	Own, Others, Stolen float64
 }
 
-// Estimate returns the record up to the end of a load whose waits weren't measured: an older release ran it, or didn't start its members. It assumes that
-// threads wait the more often, the fuller the machine is, and that they wake up ten thousand times a second.
+// Estimate returns the record up to the end of a load whose waits weren't measured: an older release ran it, or didn't start its members.
 func Estimate(length time.Duration, used Usage) *Record {
 	r := &Record{Cores: max(1, used.Cores)}
-	full := min(1, (used.Own+used.Others)/float64(r.Cores))
-	waited := scale(length, full*full)
-	r.Add(Interval{
-		To: length, Own: scale(length, used.Own), Others: scale(length, used.Others), Stolen: scale(length, used.Stolen),
-		Waited: waited, MemberWaited: waited, Wakeups: 10 * length.Milliseconds(),
-	})
+	whole := Interval{To: length, Own: scale(length, used.Own), Others: scale(length, used.Others), Stolen: scale(length, used.Stolen)}
+	whole.EstimateWaits(r.Cores)
+	r.Add(whole)
 	return r
+}
+
+// EstimateWaits fills in waits that weren't measured. It assumes that threads wait the more often, the fuller the machine is, and that they
+// wake up ten thousand times a second.
+func (in *Interval) EstimateWaits(cores int) {
+	length := in.To - in.From
+	full := min(1, float64(in.Own+in.Others)/float64(max(1, length))/float64(cores))
+	in.Waited, in.Wakeups = scale(length, full*full), 10*length.Milliseconds()
+	in.MemberWaited, in.Estimated = in.Waited, true
 }
 
 func scale(d time.Duration, factor float64) time.Duration { return time.Duration(float64(d) * factor) }
