@@ -109,9 +109,12 @@ func (r Run) calmerThan(other Run) bool {
 	return r.disturbed() == "" && other.disturbed() != "" && (own == 0 || theirs > similarDelay*own)
 }
 
-// baseWasBusier reports whether the machine has clearly delayed the base more than the new runs.
+// baseWasBusier reports whether the machine or the load generator has clearly delayed the base more than the new runs.
 func (c *Comparison) baseWasBusier() bool {
-	return len(undisturbed(c.New)) == len(c.New) || medianOf(c.Base, lostShare) > similarDelay*medianOf(c.New, lostShare)
+	exceeds := func(figure func(summary.Document) float64) bool {
+		return medianOf(c.Base, figure) > similarDelay*medianOf(c.New, figure)
+	}
+	return len(undisturbed(c.New)) == len(c.New) || exceeds(lostShare) || exceeds(func(d summary.Document) float64 { return d.Fidelity.SlipP99 })
 }
 
 // similarDelay is the factor within which two delays count as equal.

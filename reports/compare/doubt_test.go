@@ -1,6 +1,7 @@
 package compare_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +21,13 @@ func on(host, processors string, runs []compare.Run) []compare.Run {
 func busyIn(n int, runs []compare.Run) []compare.Run {
 	for i := range n {
 		runs[i].Document.Fidelity.Busy = "other programs used 1.8 of 2 cores"
+	}
+	return runs
+}
+
+func late(runs []compare.Run) []compare.Run {
+	for i := range runs {
+		runs[i].Document.Fidelity.SlipP99 = .05
 	}
 	return runs
 }
@@ -66,6 +74,7 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		"slower on a busy machine":       {base(), busyIn(6, fresh(2)), 4, "busy in 6 of the 6 new runs"},
 		"slower in busy turns":           {busyIn(6, base()), busyIn(6, fresh(2)), 3, ""},
 		"slower and busy, later":         {busyIn(6, base()), busyIn(6, quick(501, 6, 2)), 4, "busy in 6"},
+		"as fast as a later base":        {late(busyIn(6, base())), busyIn(6, quick(501, 6, 1)), 4, "6 base runs"},
 		"as fast as a busier base":       {delayed(.7, base()), delayed(.2, quick(501, 6, 1)), 4, "6 base runs"},
 		"slower than the delay explains": {base(), delayed(.15, quick(501, 6, 2)), 3, ""},
 		"as slow as the delay explains":  {base(), delayed(.5, quick(501, 6, 2)), 4, "busy in 6"},
@@ -78,7 +87,7 @@ func TestTheMachineIsNotBlamedOnTheCode(t *testing.T) {
 		"only as fast as a busy base":    {busyIn(6, base()), fresh(1), 4, "busy in 6 of the 6 base runs"},
 		"as fast as a mostly calm base":  {busyIn(1, base()), fresh(1), 0, ""},
 	} {
-		for _, exprs := range [][]string{nil, {"write.p99 < +20%"}} { // these runs have no histograms, like those of a baseline file
+		for _, exprs := range [][]string{nil, {"write.p99 < +20%"}, {"write.p99{quiet} < +20%"}} { // these runs have no histograms, like those of a baseline file
 			if c := judged(t, test.base, test.other, exprs...); c.Exit != test.exit || !strings.Contains(c.Reason, test.says) {
 				t.Errorf("%s, claims %q: exit code %d, %s", name, exprs, c.Exit, c.Reason)
 			}
@@ -122,6 +131,16 @@ func TestJUnitAgreesWithTheExitCode(t *testing.T) {
 			if red := strings.Contains(xml.String(), "<failure") || strings.Contains(xml.String(), "<error"); c.Exit != test.exit || red != (c.Exit != 0) {
 				t.Errorf("%s, claims %q: exit code %d, %s\n%s", name, exprs, c.Exit, c.Reason, &xml)
 			}
+		}
+	}
+}
+
+// Two runs with a bad tail leave a comparison undecided, unless the machine explains them.
+func TestOutliersOnlyPassIfTheirDelayExplainsThem(t *testing.T) {
+	for lost, want := range map[float64]int{.95: summary.ExitPass, .02: summary.ExitUnknown} {
+		other := slices.Concat(delayed(lost, quick(501, 2, 10)), quick(503, 4, 1))
+		if c := compare.Compare(quick(1, 6, 1), other, compare.UsualTolerance); c.Exit != want {
+			t.Errorf("with a delay of %g: %s: %s", lost, c.Word(), c.Reason)
 		}
 	}
 }

@@ -84,7 +84,8 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 		worstFactor = 1 / (1 - worst)
 	}
 	r.suspect = e.change > c.Tolerance
-	evident := r.suspect && r.P < evidentLevel
+	surelySlower := paired && m.isSpeed() && e.lo > 0 && e.change > 2*c.Tolerance
+	evident := r.suspect && r.P < evidentLevel || surelySlower
 	slight := m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
 	switch {
 	case r.P < alpha && e.lo > c.Tolerance:
@@ -134,13 +135,18 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 	}
 }
 
-// discountDelayedRuns passes an undecided row if the runs that the machine didn't delay pass it, and are the majority.
+// discountDelayedRuns passes an undecided row if the runs that the machine didn't delay pass it and are the majority, and the delay is enough
+// to explain the others.
 func (c *Comparison) discountDelayedRuns(r *Row, m metric) {
 	base, other := undisturbed(c.Base), undisturbed(c.New)
 	if r.Verdict != "undecided" || 2*len(base) <= len(c.Base) || 2*len(other) <= len(c.New) {
 		return
 	}
-	if calm, measured := c.measuredRow(m, base, other); measured && (calm.Verdict == "same" || calm.Verdict == "better") {
+	passes := func(other []Run) bool {
+		row, measured := c.measuredRow(m, base, other)
+		return measured && (row.Verdict == "same" || row.Verdict == "better")
+	}
+	if passes(other) && passes(undelayed(c.New)) {
 		r.Verdict, r.noisy = "same", true
 	}
 }

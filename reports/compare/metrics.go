@@ -49,24 +49,41 @@ func (m metric) values(runs []Run) (all []float64) {
 	return all
 }
 
-// quantity returns what a run has measured. If the run is undelayed and doesn't say how much of that the machine may have caused, it may
-// have caused nearly all of it.
+// quantity returns what a run has measured, or what it might have measured if it is undelayed.
 func (m metric) quantity(r Run) (units.Quantity, bool) {
 	quantity, known := m.value(r)
 	if !r.undelayed {
 		return quantity, known
 	}
 	const least = .001 // so that ratios stay finite
-	own := least
-	if share, measured := r.Document.Delayed[m.figure]; measured {
-		own = max(least, 1-share)
-	}
+	own := max(least, 1-m.delayedShare(r.Document))
 	if m.Higher {
 		own = 1 / own
 	}
 	quantity.Value *= own
 	return quantity, known
 }
+
+// delayedShare returns how much of the metric the machine may have caused in a run. For a rate or a latency that the run says nothing
+// about, the largest share of the others stands in. Any other metric may be all delay.
+func (m metric) delayedShare(d summary.Document) float64 {
+	name := strings.TrimSuffix(m.figure, "{"+latency.Quiet+"}")
+	if share, measured := d.Delayed[name]; measured {
+		return share
+	}
+	if !m.isSpeed() || len(d.Delayed) == 0 {
+		return 1
+	}
+	largest := 0.0
+	for op := range d.Latency {
+		for _, statistic := range typicalStatistics {
+			largest = max(largest, d.Delayed[op+"."+statistic])
+		}
+	}
+	return largest
+}
+
+var typicalStatistics = []string{"p50", "p99", "mean", "rate"}
 
 // mostlyLowerBounds reports whether the median of the runs may be higher than they show.
 func (m metric) mostlyLowerBounds(runs []Run) bool {
@@ -96,7 +113,7 @@ func metricsOf(base, other []Run) (all []metric) {
 	}
 	for _, op := range slices.Sorted(maps.Keys(ops)) {
 		worked := !slices.ContainsFunc(base, func(r Run) bool { return r.Document.Ops[op].OK == 0 })
-		for _, statistic := range []string{"p50", "p99", "mean", "rate"} {
+		for _, statistic := range typicalStatistics {
 			all = append(all, typicalMetric(op, statistic, worked))
 		}
 	}

@@ -57,3 +57,35 @@ func TestVersus(t *testing.T) {
 		})
 	}
 }
+
+// A tenth of the new build's puts are slower. That shows in the p90 alone, which the scenario has a claim about.
+func TestSkippedClaimsNameWhatIsCompared(t *testing.T) {
+	puts := func(seed uint64, slow time.Duration) *history.History {
+		h := &history.History{Meta: history.Meta{Seed: seed, LoadStart: time.Second, LoadEnd: 2 * time.Second}}
+		for i := range 1000 {
+			at, took := time.Second+time.Duration(i)*500*time.Microsecond, time.Millisecond+time.Duration(seed)*time.Microsecond
+			if i%20 == 0 {
+				took = 400 * time.Millisecond
+			} else if i%10 == 1 {
+				took += slow
+			}
+			h.Ops = append(h.Ops, history.Op{
+				ID: i, Process: history.Process(i), Due: at, Call: at, Return: at + took,
+				Request: history.Request{Kind: history.Put}, Result: history.Result{Outcome: history.OK},
+			})
+		}
+		return h
+	}
+	for want, skipped := range map[int][]scenarios.Claim{reports.ExitPass: nil, reports.ExitClaim: {{Expr: "write.p90 < 5ms"}}} {
+		s := scenarios.Default()
+		s.Seed = 1
+		v := &Builds{Sides: [2]*scenarios.Scenario{s, s}, Pairs: 10, Tolerance: compare.UsualTolerance, Skipped: skipped}
+		o, err := campaign.Campaign{Run: func(_ context.Context, job campaign.Job) (*reports.Summary, error) {
+			slow := map[string]time.Duration{"new": 2 * time.Millisecond}[job.Name]
+			return reports.Summarise(puts(job.Scenario.Seed, slow), nil, reports.Options{}), nil
+		}}.Conduct(t.Context(), v)
+		if err != nil || o.Exit != want {
+			t.Errorf("with the claims %v: exit code %d, %v: %s", skipped, o.Exit, err, v.Result.Reason)
+		}
+	}
+}
