@@ -111,7 +111,7 @@ func TestLostWritesAreCounted(t *testing.T) {
 		h := recordedHistory(t, "redis")
 		h.Meta.Lossy = lossy
 		summarize := func() *summary.Summary {
-			return summaryFor(t, h, checker.Judge(t.Context(), h, []string{"durable"}, checker.Limits{}), "lost_writes == 0")
+			return summaryFor(t, h, checker.Judge(t.Context(), h, []string{"linearizable", "durable"}, checker.Limits{}), "lost_writes == 0")
 		}
 		if got := summarize().Claims[0].Verdict; (got == claims.Met) == lossy || got == claims.Missed {
 			t.Errorf("lossy: %t, without a loss: the claim is %s", lossy, got)

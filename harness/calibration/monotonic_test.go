@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -78,38 +79,68 @@ func eachLadder(t *testing.T, rounds int, test func(t *testing.T, steps []*histo
 	}
 }
 
-func TestClaimsAreMonotonic(t *testing.T) {
-	tier.Slow(t, "it judges thousands of claims")
-	var exprs []string
+// ladderClaims returns the claims of limitLadders, some about ratios, and some whose limits are close to what a run has measured.
+func ladderClaims(measured summary.Figures) (exprs []string) {
 	for _, metric := range slices.Sorted(maps.Keys(limitLadders)) {
 		for limit := range strings.FieldsSeq(limitLadders[metric]) {
 			exprs = append(exprs, metric+" "+limit)
 		}
 	}
-	eachLadder(t, tier.Rounds(1, 40), func(t *testing.T, steps []*history.History) {
-		var before []claims.Judged
-		for step, h := range steps {
-			s := summaryFor(t, h, checkHealth(t, h), exprs...)
-			if !isFailure(s.Exit) { // the tightest limits are always missed
-				t.Errorf("step %d: a run with missed claims is %s: %s", step, s.Verdict, s.Reason)
-			}
-			for i, c := range s.Claims {
-				if before != nil && suffers(h, before[i], c) && before[i].Verdict == claims.Missed && c.Verdict != claims.Missed {
-					t.Errorf("step %d: %s was missed at %s, and is %s at %s: %s", step, c.Expr, before[i].ShowValue(), c.Verdict, c.ShowValue(), c.Why)
-				}
-				if tighter := s.Claims[max(0, i-1)]; tighter.Name() == c.Name() && tighter.Verdict == claims.Met && c.Verdict != claims.Met {
-					t.Errorf("step %d: %s is met, but %s is %s: %s", step, tighter.Expr, c.Expr, c.Verdict, c.Why)
-				}
-			}
-			before = s.Claims
+	for _, factor := range []float64{.5, 1.2, 3, 100} {
+		exprs = append(exprs, fmt.Sprintf("all.p50{faulty} < %gx quiet", factor))
+	}
+	for _, metric := range []string{"all.p90", "writes.mean", "writes.p50"} {
+		for _, factor := range []float64{.6, .8, .95, 1.05, 1.25, 1.6} {
+			exprs = append(exprs, fmt.Sprintf("%s < %fs", metric, factor*measured.Metrics[metric]))
 		}
+	}
+	return exprs
+}
+
+func TestClaimsAreMonotonic(t *testing.T) {
+	tier.Slow(t, "it judges thousands of claims")
+	busy := recordedBusyMachine(t)
+	eachLadder(t, tier.Rounds(1, 40), func(t *testing.T, steps []*history.History) {
+		stated := parseClaims(t, ladderClaims(summary.FiguresOf(summaryFor(t, steps[0], nil))))
+		var idle, delayed, exhausted []*summary.Summary
+		for _, h := range steps {
+			checks, queued := checkHealth(t, h), withFewClients(h)
+			idle = append(idle, summary.Summarise(h, checks, summary.Options{Claims: stated}))
+			delayed = append(delayed, summary.Summarise(h, checks, summary.Options{Claims: stated, Fidelity: busy}))
+			exhausted = append(exhausted, summary.Summarise(queued, checkHealth(t, queued), summary.Options{Claims: stated}))
+		}
+		t.Run("idle", func(t *testing.T) { checkMonotonic(t, idle) })
+		t.Run("busy", func(t *testing.T) { checkMonotonic(t, delayed) })
+		t.Run("few clients", func(t *testing.T) { checkMonotonic(t, exhausted) })
 	})
 }
 
+// checkMonotonic checks the summaries of ever worse runs, whose claims come in groups with ever looser limits.
+func checkMonotonic(t *testing.T, steps []*summary.Summary) {
+	var before []claims.Judged
+	for step, s := range steps {
+		if !isFailure(s.Exit) { // the tightest limits are always missed
+			t.Errorf("step %d: a run with missed claims is %s: %s", step, s.Verdict, s.Reason)
+		}
+		for i, c := range s.Claims {
+			if before != nil && suffers(s, before[i], c) && before[i].Verdict == claims.Missed && c.Verdict != claims.Missed {
+				t.Errorf("step %d: %s was missed at %s, and is %s at %s: %s", step, c.Expr, before[i].ShowValue(), c.Verdict, c.ShowValue(), c.Why)
+			}
+			if tighter := s.Claims[max(0, i-1)]; tighter.Name() == c.Name() && tighter.Verdict == claims.Met && c.Verdict != claims.Met {
+				t.Errorf("step %d: %s is met, but %s is %s: %s", step, tighter.Expr, c.Expr, c.Verdict, c.Why)
+			}
+		}
+		before = s.Claims
+	}
+}
+
 // suffers reports whether a greater harm is also one for a claim. An outage after a fault isn't part of the quiet phase, and a delayed
-// response can split a time without responses.
-func suffers(h *history.History, before, after claims.Judged) bool {
-	return (after.Phase == "all" || len(h.Faults) == 0) && !(after.Metric.Gap && after.Value < before.Value)
+// response can split a time without responses. Nobody sees how long such a time really is if a few slow requests hold up all clients.
+func suffers(s *summary.Summary, before, after claims.Judged) bool {
+	if after.Metric.Gap && after.Limited && 2*float64(s.Latency.Total(latency.Filter{}, latency.Send).Max()) > after.Value {
+		return false
+	}
+	return (after.Phase == "all" || len(s.Faults) == 0) && !(after.Metric.Gap && after.Value < before.Value)
 }
 
 func TestAppendedTimeExcusesNoStall(t *testing.T) {

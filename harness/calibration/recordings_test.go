@@ -1,6 +1,7 @@
 package calibration_test
 
 import (
+	"cmp"
 	"compress/gzip"
 	"math/rand/v2"
 	"os"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -101,14 +103,64 @@ func harmed(h *history.History, apply harm) *history.History {
 	return &worse
 }
 
+// withFewClients returns a copy of a history in which each operation of the load has waited for one of a few clients.
+func withFewClients(h *history.History) *history.History {
+	const clients = 16
+	queued, free := *h, make([]time.Duration, clients)
+	m := &queued.Meta
+	m.Clients, m.MostClients, m.Unsent = clients, clients, make([]int64, (m.LoadEnd-m.LoadStart)/time.Second+1)
+	queued.Ops = nil
+	for _, op := range slices.SortedStableFunc(slices.Values(h.Ops), func(a, b history.Op) int { return cmp.Compare(a.Due, b.Due) }) {
+		if op.Stage == history.Load {
+			client := slices.Index(free, slices.Min(free))
+			wait := max(0, free[client]-op.Call)
+			if wait > 0 { // the store kept all clients waiting
+				m.Waited++
+				m.Congested++
+			}
+			if op.Call+wait >= m.LoadEnd {
+				m.Unsent[(op.Due-m.LoadStart)/time.Second]++
+				continue
+			}
+			op.Call, op.Return = op.Call+wait, op.Return+wait
+			free[client] = op.Return
+		}
+		queued.Ops = append(queued.Ops, op)
+	}
+	slices.SortStableFunc(queued.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	for i := range queued.Ops {
+		queued.Ops[i].ID = i
+	}
+	return &queued
+}
+
+// recordedBusyMachine returns the delays of Redis' recorded benchmarks that had any, one after the other for a minute.
+func recordedBusyMachine(t *testing.T) summary.Fidelity {
+	record, at := &delay.Record{Cores: 2}, time.Duration(0)
+	for _, run := range readDigests(t, "first-half") {
+		if run.Store != "redis" {
+			continue
+		}
+		for _, in := range run.Machine.Delays.Intervals {
+			in.From, in.To = at, at+in.To-in.From
+			if at = in.To; at < time.Minute {
+				record.Add(in)
+			}
+		}
+	}
+	return summary.Fidelity{Cores: 2, Delays: record}
+}
+
 // checkHealth runs the checks that don't look at values, which a harmed history no longer explains.
 func checkHealth(t *testing.T, h *history.History) []checker.Result {
 	return checker.Judge(t.Context(), h, []string{"activity", "availability", "recovery"}, checker.Limits{})
 }
 
 func summaryFor(t *testing.T, h *history.History, checks []checker.Result, exprs ...string) *summary.Summary {
-	t.Helper()
-	var stated []claims.Claim
+	return summary.Summarise(h, checks, summary.Options{Claims: parseClaims(t, exprs)})
+}
+
+func parseClaims(t *testing.T, exprs []string) (stated []claims.Claim) {
 	for _, expr := range exprs {
 		claim, err := claims.Parse(expr)
 		if err != nil {
@@ -116,5 +168,5 @@ func summaryFor(t *testing.T, h *history.History, checks []checker.Result, exprs
 		}
 		stated = append(stated, claim)
 	}
-	return summary.Summarise(h, checks, summary.Options{Claims: stated})
+	return stated
 }

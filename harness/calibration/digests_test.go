@@ -1,0 +1,205 @@
+package calibration_test
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/harness/internal/judge"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
+	"github.com/whitewater-kv/whitewater/reports/compare"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// This file keeps a benchmark in about two kilobytes, from which its verdicts can be computed again.
+
+// digest is a benchmark of puts without faults.
+type digest struct {
+	Store   string
+	Variant string // "base", "unchanged", or "slower"
+	Meta    history.Meta
+	Machine summary.Fidelity
+	Seconds []digestSecond // of the load, by when their operations were due
+	Slips   logHistogram   // how late operations were sent
+	Backlog logHistogram   // how long after the start of the load the last operations of the warm-up succeeded
+}
+
+// digestSecond has the latencies of one second's operations, by their outcomes.
+type digestSecond map[history.Outcome]logHistogram
+
+// logHistogram counts durations in buckets that are 2 % wide.
+type logHistogram map[int]int
+
+const bucketFactor = 1.02
+
+func (h logHistogram) add(d time.Duration) {
+	h[int(math.Round(math.Log(max(1, float64(d.Microseconds())))/math.Log(bucketFactor)))]++
+}
+
+// durations returns all that were counted, in ascending order.
+func (h logHistogram) durations() (all []time.Duration) {
+	for _, bucket := range slices.Sorted(maps.Keys(h)) {
+		d := time.Duration(math.Pow(bucketFactor, float64(bucket)) * float64(time.Microsecond))
+		all = append(all, slices.Repeat([]time.Duration{d}, h[bucket])...)
+	}
+	return all
+}
+
+// digestOf returns the digest of a history, without its store and variant.
+func digestOf(h *history.History, machine summary.Fidelity) digest {
+	m := &h.Meta
+	r := digest{Machine: machine, Slips: logHistogram{}, Backlog: logHistogram{}, Meta: history.Meta{
+		Run: m.Run, Open: m.Open, Rate: m.Rate, LoadStart: m.LoadStart, LoadEnd: m.LoadEnd, Unsent: m.Unsent,
+		Clients: m.Clients, MostClients: m.MostClients, ClientsCapped: m.ClientsCapped, Waited: m.Waited, Congested: m.Congested,
+	}}
+	for _, op := range h.Ops {
+		if op.Stage == history.Warmup && op.Return > m.LoadStart && op.Result.Outcome == history.OK {
+			r.Backlog.add(op.Return - m.LoadStart)
+		}
+		if op.Stage != history.Load {
+			continue
+		}
+		number := int(max(0, op.Due-m.LoadStart) / time.Second)
+		for len(r.Seconds) <= number {
+			r.Seconds = append(r.Seconds, digestSecond{})
+		}
+		second := r.Seconds[number]
+		if second[op.Result.Outcome] == nil {
+			second[op.Result.Outcome] = logHistogram{}
+		}
+		second[op.Result.Outcome].add(op.Return - op.Due)
+		r.Slips.add(op.Call - op.Due)
+	}
+	return r
+}
+
+// history returns a history with the same figures. Each second's operations are evenly spaced, and the slowest were sent latest.
+func (r digest) history() *history.History {
+	h, rng := &history.History{Meta: r.Meta}, rand.New(rand.NewPCG(1, 1))
+	for number, second := range r.Seconds {
+		var ops []history.Op
+		for _, outcome := range slices.Sorted(maps.Keys(second)) {
+			for _, took := range second[outcome].durations() {
+				ops = append(ops, put(history.Load, outcome, took))
+			}
+		}
+		rng.Shuffle(len(ops), func(i, j int) { ops[i], ops[j] = ops[j], ops[i] })
+		for i, op := range ops {
+			op.Process = history.Process(len(h.Ops))
+			op.Due = r.Meta.LoadStart + time.Duration(number)*time.Second + time.Duration(i)*time.Second/time.Duration(len(ops))
+			op.Call, op.Return = op.Due, op.Due+op.Return
+			h.Ops = append(h.Ops, op)
+		}
+	}
+	if r.Meta.Open {
+		r.sendLate(h)
+	}
+	for _, late := range r.Backlog.durations() {
+		op := put(history.Warmup, history.OK, r.Meta.LoadStart+late)
+		op.Process = history.Process(len(h.Ops))
+		h.Ops = append(h.Ops, op)
+	}
+	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Call, b.Call) })
+	for i := range h.Ops {
+		h.Ops[i].ID = i
+	}
+	return h
+}
+
+func (r digest) sendLate(h *history.History) {
+	slips := r.Slips.durations()
+	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Return-a.Due, b.Return-b.Due) })
+	for i := range h.Ops {
+		h.Ops[i].Call = min(h.Ops[i].Due+slips[i], h.Ops[i].Return)
+	}
+}
+
+func put(stage history.Stage, outcome history.Outcome, took time.Duration) history.Op {
+	return history.Op{Stage: stage, Request: history.Request{Kind: history.Put}, Result: history.Result{Outcome: outcome}, Return: took}
+}
+
+func readDigests(t *testing.T, name string) (runs []digest) {
+	for lines := json.NewDecoder(openRecording(t, name)); lines.More(); {
+		var run digest
+		if err := lines.Decode(&run); err != nil {
+			t.Fatal(err)
+		}
+		runs = append(runs, run)
+	}
+	return runs
+}
+
+// writeDigests replaces a file of testdata with the runs in a directory of tools/record-calibration.sh.
+func writeDigests(t *testing.T, name, root string) {
+	verdicts, err := filepath.Glob(filepath.Join(root, "*", "*", "runs", "bench-puts", "2*", "verdict.json"))
+	if err != nil || len(verdicts) == 0 {
+		t.Fatalf("%s has no recorded runs: %v", root, err)
+	}
+	var file bytes.Buffer
+	compressed, _ := gzip.NewWriterLevel(&file, gzip.BestCompression) // the level is valid
+	for _, verdict := range verdicts {
+		run, parts := digestOfStored(t, filepath.Dir(verdict)), strings.Split(filepath.ToSlash(verdict), "/")
+		run.Store, run.Variant = parts[len(parts)-6], parts[len(parts)-5]
+		if err := json.NewEncoder(compressed).Encode(run); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := cmp.Or(compressed.Close(), os.WriteFile(filepath.Join("testdata", name+".jsonl.gz"), file.Bytes(), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// digestOfStored returns the digest of a stored run, and checks that it has that run's figures.
+func digestOfStored(t *testing.T, dir string) digest {
+	stored, err := store.Open("", dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	recorded, err := judge.Stored(stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	original, err := compare.Load(stored.Read)
+	if err != nil {
+		t.Fatal(err)
+	}
+	machine := recorded.Fidelity
+	if machine.Delays != nil {
+		machine.Delays = rounded(machine.Delays.Intervals, machine.Cores)
+	}
+	run := digestOf(recorded.History, machine)
+	figures := summary.FiguresOf(summary.Summarise(run.history(), nil, summary.Options{})).Metrics
+	for _, metric := range []string{"all.p50", "all.p99", "all.mean", "all.rate"} {
+		if got, want := figures[metric], original.Document.Metrics[metric]; math.Abs(got-want) > .05*want {
+			t.Errorf("%s: %s is %g, but %g in its digest", dir, metric, want, got)
+		}
+	}
+	return run
+}
+
+// rounded drops the digits that would only take space.
+func rounded(intervals []delay.Interval, cores int) *delay.Record {
+	const blockBytes = 100_000
+	record := &delay.Record{Cores: cores}
+	for _, in := range intervals {
+		for _, d := range []*time.Duration{&in.From, &in.To, &in.Frozen, &in.Waited, &in.MemberWaited, &in.Disk, &in.LongestSync} {
+			*d = d.Round(time.Millisecond)
+		}
+		in.OwnBytes -= in.OwnBytes % blockBytes
+		in.AllBytes -= in.AllBytes % blockBytes
+		record.Add(in)
+	}
+	return record
+}
