@@ -49,7 +49,7 @@ func TestEveryMetricEverywhere(t *testing.T) {
 				options.Work.Values[m.Name] = float64(i)
 			}
 		}
-		sum := reports.Summarise(h, checker.Judge(t.Context(), h, []string{"durable"}, checker.Limits{}), options)
+		sum := reports.Summarise(h, checker.Judge(t.Context(), h, []string{"linearizable", "durable"}, checker.Limits{}), options)
 		sum.Exit = reports.ExitPass
 		stored, baseline := storedRuns(t, sum)
 		texts := seriesTexts(t, sum)

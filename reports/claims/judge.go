@@ -243,10 +243,10 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi float64) {
 	lo, hi = s.interval(statistic, parts(len(s.seconds)))
 	if j.final && j.Holds(lo) != j.Holds(hi) {
-		if low, high, agree := j.batchesAgree(s, statistic); agree && high <= j.Limit {
-			return min(lo, low), high
-		} else if agree {
-			return low, max(hi, high)
+		if best, missed := j.missedThroughout(s, statistic); missed && j.Holds(0) {
+			return best, hi
+		} else if missed {
+			return lo, best
 		}
 	}
 	margin := clearMargin
@@ -269,26 +269,21 @@ func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi flo
 	return lo, hi
 }
 
-// batchesAgree reports whether many short batches all meet the claim, or all but one miss it, and returns their range. Unlike Student's
-// interval, that doesn't get wider on one side if some batches move to the other.
-func (j *Judged) batchesAgree(s sample, statistic func([]int64) float64) (lo, hi float64, agree bool) {
+// missedThroughout reports whether even the best of many short batches misses the claim, and returns a bound for the true value. Unlike
+// Student's interval, that doesn't get wider if some batches get worse.
+func (j *Judged) missedThroughout(s sample, statistic func([]int64) float64) (bound float64, missed bool) {
 	if len(s.seconds) < mostParts {
-		return 0, 0, false
+		return 0, false
 	}
 	batches := s.batches(statistic, mostParts)
 	if len(batches) < mostParts {
-		return 0, 0, false
+		return 0, false
 	}
-	slices.Sort(batches)
-	switch {
-	case j.Holds(j.Value):
-	case j.Holds(0):
-		batches = batches[1:]
-	default:
-		batches = batches[:mostParts-1]
+	bound = max(slices.Max(batches), j.Value)
+	if j.Holds(0) {
+		bound = min(slices.Min(batches), j.Value)
 	}
-	lo, hi = min(batches[0], j.Value), max(batches[len(batches)-1], j.Value)
-	return lo, hi, j.Holds(lo) == j.Holds(hi)
+	return bound, !j.Holds(bound)
 }
 
 // tooShort makes a claim inconclusive whose phase is too short to say how much it varies.

@@ -146,9 +146,9 @@ func TestSearchGoesDownFromAnInconclusiveFirstRate(t *testing.T) {
 
 func TestAdviceGoesBeyondWhatWasGiven(t *testing.T) {
 	for says, claim := range map[string]claims.Judged{
-		"use a longer --duration, such as 50s, or a higher --rate": {N: 200, Why: "200 samples are too few for p99.9", Longer: 30 * time.Second},
-		"use a longer --duration, such as 40s, or a higher --rate": {Why: "no write completed in this run"},
-		"use a longer --duration, such as 35s\n":                   {N: 200, Why: "only 2 s were measured in the quiet phase", Longer: 15 * time.Second},
+		"use a longer --duration, such as 50s, or a higher --rate": {N: 200, Why: "200 samples are too few for p99.9", TooFew: true, Longer: 30 * time.Second},
+		"use a longer --duration, such as 40s, or a higher --rate": {Why: "no write completed in this run", TooFew: true},
+		"use a longer --duration, such as 35s\n":                   {N: 200, Why: "only 2 s were measured in the quiet phase", TooShort: true, Longer: 15 * time.Second},
 		"use a longer --duration, such as 45s, or a higher --rate": {Claim: claims.Claim{Unit: claims.Share}, N: 200, Longer: 25 * time.Second},
 		"start from a --rate of at least 500/s":                    {N: 200, Why: "the offered write rate was only 100/s", NeededRate: 500},
 		"can't be evaluated: the leaders were not observed\n":      {Why: "the leaders were not observed"},
