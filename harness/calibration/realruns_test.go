@@ -16,7 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// This file scores claims and comparisons on hours of real benchmarks; testdata/README.md says how they were recorded.
+// This file scores claims and comparisons on real benchmarks; testdata/README.md says how they were recorded.
 
 const unchanged, twiceAsBad = "unchanged", "twice as bad"
 
@@ -104,7 +104,7 @@ func (all tally) checkWrongVerdicts(t *testing.T) {
 func TestVerdictsOnRealRuns(t *testing.T) {
 	tier.Slow(t, "it judges hundreds of benchmarks")
 	baselines := map[string][][]compare.Run{} // by store; those of the first half also serve for the second
-	for _, half := range []string{"first-half"} {
+	for _, half := range []string{"first-half", "second-half"} {
 		t.Run(half, func(t *testing.T) {
 			raw := filepath.Join("testdata", "raw", half)
 			if _, err := os.Stat(raw); err == nil && tier.Updating() {
@@ -119,6 +119,9 @@ func TestVerdictsOnRealRuns(t *testing.T) {
 			}
 			t.Log("\n" + exits.table())
 			exits.checkWrongVerdicts(t)
+			if half == "second-half" { // the rules were fitted to the first
+				tier.UpToDate(t, "../../docs/MEASUREMENTS.md", "real runs", exits.table())
+			}
 		})
 	}
 }
