@@ -1,0 +1,227 @@
+package registers
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Checker checks all keys of a history. It is for one goroutine.
+type Checker struct {
+	translator
+	keys   map[string]slot
+	behind []*register // those with steps that haven't been replayed
+	spare  []*register
+	sorted []string // the keys, once a final range read has needed them
+
+	steps           int
+	failures        []Failure
+	failed, skipped int  // keys
+	tangled         bool // a request has covered a range of keys, which ends the check
+
+	lastReturn time.Duration // of all operations so far
+	lastBatch  time.Duration // when the last transaction of puts returned
+	overlapped bool          // another operation may have overlapped such a transaction
+}
+
+// slot is what is kept of a key. Most keys have no operation in flight, and need nothing but their value.
+type slot struct {
+	value  value // unknown = the key was given up
+	active *register
+}
+
+// unknown is the value of a key that has failed, was too hard, or has operations which registers don't have.
+const unknown = none
+
+// Failure is a key for which no linearization was found.
+type Failure struct {
+	Key      string
+	Suspects []*history.Op // their responses couldn't be explained; the likeliest comes first
+	Until    time.Duration // no operation that was called from then on is involved
+	Certain  bool          // no linearization exists
+}
+
+// maxFailures limits the failures that are described. The others are only counted.
+const maxFailures = 64
+
+// New returns a checker for a store that starts empty. The rules must have learned from each operation before it is added.
+func New(rules certificate.Rules) *Checker {
+	return &Checker{translator: newTranslator(rules), keys: map[string]slot{}, lastReturn: beginning, lastBatch: beginning}
+}
+
+// Add takes the next operation, in the order of calls. It keeps the operation until that has been replayed.
+func (c *Checker) Add(op *history.Op) {
+	if c.tangled || !c.rules.Judged(op) {
+		return
+	}
+	c.overlapped = c.overlapped || op.Call <= c.lastBatch
+	req := &op.Request
+	switch {
+	case isSingle(req):
+		c.enqueue(req.Key, c.stepOf(op, req, &op.Result))
+	case req.Kind == history.Range && op.Stage == history.Final && isPlain(req):
+		c.addFinalRange(op)
+	case isBatch(op) && op.Call > c.lastBatch:
+		c.addBatch(op)
+	default:
+		c.skip(req)
+	}
+	c.lastReturn = max(c.lastReturn, endOf(op))
+}
+
+// addBatch adds a transaction of puts, such as a benchmark's preload. Its keys are only independent if they agree on the moment at which it
+// takes effect. Any moment will do unless other operations overlap it, so its call is taken.
+func (c *Checker) addBatch(op *history.Op) {
+	c.overlapped = c.overlapped || op.Call <= c.lastReturn
+	c.lastBatch = op.Return
+	for i := range op.Request.Then {
+		put := &op.Request.Then[i]
+		s := c.stepOf(op, put, model.Answer(&op.Result, i))
+		s.end = s.call
+		c.enqueue(put.Key, s)
+	}
+}
+
+// addFinalRange adds a range read after the last write, which says the same as a single read of each key that it covers.
+func (c *Checker) addFinalRange(op *history.Op) {
+	if c.sorted == nil {
+		c.sorted = slices.Sorted(maps.Keys(c.keys))
+	}
+	shown, covered := op.Result.KVs, model.Within(c.sorted, op.Request.Key, op.Request.End)
+	if !isWellFormedRange(op) {
+		for _, key := range covered {
+			c.skipKey(key)
+		}
+		return
+	}
+	cutOff := op.Result.More || op.Request.Limit > 0 && int64(len(shown)) == op.Request.Limit
+	for _, key := range covered {
+		for len(shown) > 0 && shown[0].Key < key { // another client's
+			shown = shown[1:]
+		}
+		if len(shown) == 0 && cutOff {
+			return
+		}
+		read := step{id: op.ID, op: op, call: op.Call, end: op.Return, sees: absent}
+		if len(shown) > 0 && shown[0].Key == key {
+			read.sees = c.valueOf(shown[0].Value)
+		}
+		c.enqueue(key, read)
+	}
+}
+
+// skip gives up the keys of a request that isn't one of a register.
+func (c *Checker) skip(req *history.Request) {
+	certificate.Named(req, c.skipKey)
+	hasRange := func(compare history.Compare) bool { return compare.End != "" }
+	for sub := range model.Requests(req) {
+		c.tangled = c.tangled || sub.End != "" || slices.ContainsFunc(sub.If, hasRange)
+	}
+	if c.tangled {
+		c.keys, c.behind = nil, nil
+	}
+}
+
+func (c *Checker) skipKey(key string) {
+	at, known := c.keys[key]
+	if known && at.value == unknown {
+		return
+	}
+	if at.active != nil {
+		at.active.queue = nil
+	}
+	c.keys[strings.Clone(key)] = slot{value: unknown}
+	c.skipped++
+}
+
+func (c *Checker) enqueue(key string, s step) {
+	at, known := c.keys[key]
+	switch {
+	case !known && c.rules.Exempt(key):
+		return
+	case !known && c.sorted != nil: // a final range may have covered it
+		c.skipKey(key)
+		return
+	case !known:
+		at.value = absent
+	case at.value == unknown:
+		return
+	}
+	c.steps++
+	if known && at.active == nil && s.isRead() && s.accepts(at.value) {
+		return
+	}
+	if at.active == nil {
+		at.active = c.activate(strings.Clone(key), at.value)
+		c.keys[at.active.key] = at
+	}
+	if len(at.active.queue) == 0 {
+		c.behind = append(c.behind, at.active)
+	}
+	at.active.enqueue(new(s))
+}
+
+func (c *Checker) activate(key string, current value) *register {
+	r := &register{}
+	if last := len(c.spare) - 1; last >= 0 {
+		r, c.spare = c.spare[last], c.spare[:last]
+	}
+	r.reset(key, current)
+	return r
+}
+
+// Advance replays as much as it can. All operations that were called before until must have been added. After the last operation, that
+// is history.Forever.
+func (c *Checker) Advance(until time.Duration) {
+	c.behind = slices.DeleteFunc(c.behind, func(r *register) bool {
+		if len(r.queue) == 0 { // its key was skipped
+			return true
+		}
+		suspects := r.advance(until)
+		switch {
+		case r.credit < 0:
+			c.skipKey(r.key)
+		case suspects != nil:
+			c.fail(r, suspects, until)
+			return true
+		case r.isIdle():
+			c.keys[r.key] = slot{value: r.states[0].value}
+			c.spare = append(c.spare, r)
+		}
+		return len(r.queue) == 0
+	})
+}
+
+func (c *Checker) fail(r *register, suspects []*history.Op, until time.Duration) {
+	c.keys[r.key] = slot{value: unknown}
+	c.failed++
+	if len(c.failures) < maxFailures {
+		certain := !r.incomplete && !c.overlapped && c.sorted == nil
+		c.failures = append(c.failures, Failure{Key: r.key, Suspects: suspects, Until: until, Certain: certain})
+	}
+}
+
+// Failures describes the first keys that have failed, and returns the number of all.
+func (c *Checker) Failures() (first []Failure, total int) { return c.failures, c.failed }
+
+// Passed reports whether a key's operations are linearizable, as far as they have been replayed.
+func (c *Checker) Passed(key string) bool {
+	at, known := c.keys[key]
+	return !c.tangled && (!known || at.value != unknown)
+}
+
+// PassedKeys returns the number of keys that have passed, and whether all have.
+func (c *Checker) PassedKeys() (n int, all bool) {
+	if c.tangled {
+		return 0, false
+	}
+	return len(c.keys) - c.failed - c.skipped, c.failed+c.skipped == 0
+}
+
+// Steps returns how many reads and writes of single keys the checker has accepted.
+func (c *Checker) Steps() int { return c.steps }

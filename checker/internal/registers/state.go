@@ -1,0 +1,59 @@
+package registers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// state is one way in which the steps so far can have taken effect.
+type state struct {
+	value value
+	gap   time.Duration // when the last blind write took effect; steps that had been called by then can still be put before it
+	done  []*step       // those that have taken effect here, and aren't retired; the list is never changed
+}
+
+func (at state) has(s *step) bool { return slices.Contains(at.done, s) }
+
+// dominates reports whether a state can do everything that another one with the same value can.
+func (at state) dominates(other state) bool {
+	if at.gap < other.gap {
+		return false
+	}
+	for _, s := range at.done {
+		if !s.isRead() && !other.has(s) { // the other state can still use this write
+			return false
+		}
+	}
+	for _, s := range other.done {
+		harmless := s.isOptional() || s.isBlind() && s.call <= at.gap
+		if !harmless && !at.has(s) {
+			return false
+		}
+	}
+	return true
+}
+
+// undominated removes the states that others make needless, in place. The result is only valid if there is credit left.
+func (r *register) undominated(states []state) []state {
+	if len(states) < 2 {
+		return states
+	}
+	slices.SortStableFunc(states, func(a, b state) int { return cmp.Or(cmp.Compare(a.value, b.value), cmp.Compare(b.gap, a.gap)) })
+	kept, first := states[:0], 0 // the variants of the current value begin at kept[first]
+	for _, at := range states {
+		if len(kept) > 0 && kept[first].value != at.value {
+			first = len(kept)
+		}
+		r.credit -= (len(kept) - first) * (1 + len(at.done))
+		if r.credit < 0 {
+			return states
+		}
+		if slices.ContainsFunc(kept[first:], func(other state) bool { return other.dominates(at) }) {
+			continue
+		}
+		variants := slices.DeleteFunc(kept[first:], at.dominates)
+		kept = append(kept[:first+len(variants)], at)
+	}
+	return kept
+}
