@@ -1,64 +1,69 @@
 package history
 
-import (
-	"context"
-	"slices"
-	"sync"
-)
-
-// finalReads holds the final reads of a file. They take most of the memory of a check with many keys, so all checks share one copy.
-type finalReads struct {
-	mu      sync.Mutex
-	ops     []*Op
-	assumed *Outcome // by the view that has read them
-}
+import "context"
 
 // Finals returns the final reads, without reading what came before them. They must not be changed.
 func (s *Stream) Finals(ctx context.Context) (finals []*Op, err error) {
-	if s.file == nil {
-		err = s.EachOp(ctx, func(op *Op) {
-			if op.Stage == Final {
-				finals = append(finals, op)
-			}
-		})
-		return finals, err
+	err = s.EachFinal(ctx, func(op *Op) { finals = append(finals, op) })
+	if err != nil {
+		return nil, err
 	}
-	if s.file.firstFinal == Forever {
-		return nil, nil
-	}
-	shared := &s.file.finals
-	shared.mu.Lock()
-	defer shared.mu.Unlock()
-	if shared.ops == nil || shared.assumed != s.assumed {
-		shared.ops = nil
-		finals, err = s.readFinals(ctx)
-		if err != nil {
-			return nil, err
-		}
-		shared.ops, shared.assumed = finals, s.assumed
-	}
-	return slices.Clone(shared.ops), nil
+	return finals, nil
 }
 
-// readFinals stores a value only once if several members have returned it.
-func (s *Stream) readFinals(ctx context.Context) (finals []*Op, err error) {
-	read, previous := 0, map[string]*Op{}
-	err = s.readFile(ctx, selection{since: s.file.firstFinal}, func(p *Piece) error {
-		read += len(p.Ops)
+// EachFinal is Finals for final reads that needn't fit in memory.
+func (s *Stream) EachFinal(ctx context.Context, each func(*Op)) error {
+	onlyFinal := func(op *Op) {
+		if op.Stage == Final {
+			each(op)
+		}
+	}
+	if s.file == nil {
+		return s.EachOp(ctx, onlyFinal)
+	}
+	if s.file.firstFinal == Forever {
+		return nil
+	}
+	earlier, err := s.opsBeforeFinals(ctx)
+	if err != nil {
+		return err
+	}
+	return s.readFile(ctx, selection{since: s.file.firstFinal}, func(p *Piece) error {
 		for _, op := range p.Ops {
-			if op.Stage != Final {
-				continue
-			}
-			if other := previous[op.Request.Key]; other != nil && slices.Equal(other.Result.KVs, op.Result.KVs) {
-				op.Request.Key, op.Result.KVs = other.Request.Key, other.Result.KVs
-			}
-			previous[op.Request.Key] = op
-			finals = append(finals, op)
+			op.ID += earlier
+			onlyFinal(op)
 		}
 		return nil
 	})
-	for _, op := range finals {
-		op.ID += s.Ops - read
+}
+
+// opsBeforeFinals returns the number of operations that were called before the first final read. It only reads the sections that may have
+// both earlier and later ones.
+func (s *Stream) opsBeforeFinals(ctx context.Context) (int, error) {
+	f, later := s.file, 0
+	for _, op := range f.unanswered {
+		if op.Call >= f.firstFinal {
+			later++
+		}
 	}
-	return finals, err
+	for _, section := range f.sections {
+		if section.earliest >= f.firstFinal {
+			later += section.ops
+		}
+		if section.earliest >= f.firstFinal || section.latest < f.firstFinal {
+			continue
+		}
+		_, err := f.blocks(ctx, section.lineRange, 1, f.wanting(f.filter(selection{})), (*block).parse, func(b *block) error {
+			for _, r := range b.records {
+				if r.Return != nil && r.Return.Call >= f.firstFinal {
+					later++
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return s.Ops - later, nil
 }

@@ -1,34 +1,37 @@
 package history
 
 import (
+	"slices"
 	"testing"
 	"time"
 )
 
-func TestChecksShareTheFinalReads(t *testing.T) {
+// Final reads have the same numbers as in the whole history, wherever the file's blocks end, and each view has its own reading of them.
+func TestFinalReadsKeepTheirNumbers(t *testing.T) {
 	h := &History{}
-	for i, value := range []string{"1", "1", "2"} {
-		h.Ops = append(h.Ops, Op{
-			ID: i, Stage: Final, Call: time.Duration(2*i + 1), Return: time.Duration(2*i + 2), Request: Request{Kind: Get, Key: "x"},
-			Result: Result{Outcome: OK, KVs: []KV{{Key: "x", Value: value}}, Said: &Said{Ambiguous: &Ambiguity{Outcome: "ok", Value: value}}},
-		})
-	}
-	finalsOf := func(s *Stream) []*Op {
-		finals, err := s.Finals(t.Context())
-		if err != nil || len(finals) != len(h.Ops) {
-			t.Fatalf("%d final reads: %v", len(finals), err)
+	var want []int
+	for i := range 60 {
+		op := Op{
+			ID: i, Process: Process(i), Call: time.Duration(10*i + 1), Return: time.Duration(10*i + 2 + i%7*20), Request: Request{Kind: Get, Key: "x"},
+			Result: Result{Outcome: OK, KVs: []KV{{Key: "x", Value: "1"}}, Said: &Said{Ambiguous: &Ambiguity{Outcome: "ok", Value: "1"}}},
 		}
-		return finals
+		if i >= 35 && i%5 != 1 {
+			op.Stage, want = Final, append(want, i)
+		}
+		h.Ops = append(h.Ops, op)
 	}
-	stream := h.Pieces(2)
-	first := finalsOf(stream)
-	if finalsOf(stream)[0] != first[0] || &first[0].Result.KVs[0] != &first[1].Result.KVs[0] {
-		t.Error("a final read or its value is in memory twice")
-	}
-	if got := first[2].Result.KVs[0].Value; got != "2" {
-		t.Errorf("the read that differs has the value %q", got)
-	}
-	if finalsOf(stream.Assuming(Unknown))[0].Result.Outcome != Unknown || finalsOf(stream)[0].Result.Outcome != OK {
-		t.Error("a view has the final reads of another one")
+	for size := 1; size < 30; size++ {
+		for _, outcome := range []Outcome{OK, Unknown} {
+			finals, err := h.Pieces(size).Assuming(outcome).Finals(t.Context())
+			var got []int
+			for _, op := range finals {
+				if op.Result.Outcome == outcome {
+					got = append(got, op.ID)
+				}
+			}
+			if err != nil || !slices.Equal(got, want) {
+				t.Fatalf("pieces of %d, assuming %v: %v, %v; want %v", size, outcome, got, err, want)
+			}
+		}
 	}
 }

@@ -23,8 +23,6 @@ type streamFile struct {
 	watches    map[int]*Watch    // those of the outline, by ID
 	delivered  map[int]lineRange // by watch: where its responses are
 	logs       map[*WAL]logPlace // those of the outline
-
-	finals finalReads
 }
 
 // lineRange is some whole lines of a journal.
@@ -38,6 +36,7 @@ type section struct {
 	lineRange
 	earliest time.Duration // of this section and all later ones
 	latest   time.Duration
+	ops      int
 }
 
 // logPlace is where a member's log begins: in the evidence that follows so many others, from a position on.
@@ -139,7 +138,7 @@ func (o *outlining) add(b *block) {
 		f.delivered[r.watch] = lines
 	}
 	if earliest < Forever {
-		f.sections = append(f.sections, section{here, earliest, s.latest})
+		f.sections = append(f.sections, section{here, earliest, s.latest, s.ops})
 	}
 }
 

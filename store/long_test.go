@@ -4,6 +4,7 @@ package store_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
@@ -22,10 +24,7 @@ import (
 // BenchmarkLongHistory stores WHITEWATER_BENCH_OPS operations on registers, with a stale read and a lost write among the first thousand,
 // and has all checks find them. Run it alone: the peak memory is that of the process.
 func BenchmarkLongHistory(b *testing.B) {
-	ops, err := strconv.Atoi(os.Getenv("WHITEWATER_BENCH_OPS"))
-	if err != nil {
-		ops = 200_000
-	}
+	ops := benchOps()
 	run, err := store.Create(b.TempDir(), "long", history.Meta{})
 	if err != nil {
 		b.Fatal(err)
@@ -48,6 +47,79 @@ func BenchmarkLongHistory(b *testing.B) {
 			b.Errorf("linearizable and durable found %q, want %q", found, want)
 		}
 	}
+	reportPeakMemory(b)
+}
+
+// BenchmarkLongHistoryWithoutRevisions stores WHITEWATER_BENCH_OPS operations of 50 clients on 100 keys, and has all checks find three stale
+// reads: at the start, at a random place, and at the end. Run it alone, too.
+func BenchmarkLongHistoryWithoutRevisions(b *testing.B) {
+	run, err := store.Create(b.TempDir(), "long", history.Meta{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	ops, rng := benchOps(), rand.New(rand.NewPCG(1, 2))
+	out, stale := &registers{b: b, run: run}, &staleReads{places: []int{0, rng.IntN(ops), ops - 1000}, puts: map[string][2]history.Op{}}
+	mix := map[history.Kind]int{history.Get: 10, history.Put: 6, history.CAS: 3, history.Delete: 1}
+	generate.Stream(rng, generate.Options{Ops: ops, Clients: 50, Keys: 100, Mix: mix, Plain: true, SingleDeletes: true}, func(op *history.Op) {
+		own := *op
+		stale.plant(&own)
+		out.records = append(out.records, history.Record{Return: &own})
+		if len(out.records) == 4096 {
+			out.flush()
+		}
+	})
+	out.flush()
+	for b.Loop() {
+		s, err := run.Stream(b.Context())
+		if err != nil {
+			b.Fatal(err)
+		}
+		results, err := checker.JudgeFrom(b.Context(), s, nil, checker.Limits{}, nil)
+		if err != nil {
+			b.Fatal(err)
+		}
+		var found []string
+		for _, c := range results[0].Counterexample {
+			if c.Kind == "stale" && len(c.Ops) == 3 {
+				found = append(found, c.Name)
+			}
+		}
+		if len(found) != 3 || !slices.Equal(found, stale.keys) {
+			b.Errorf("stale reads were found in %q, want %q: %s", found, stale.keys, results[0].Why)
+		}
+	}
+	reportPeakMemory(b)
+}
+
+// staleReads makes the first suitable read after each of some places stale, each on another key.
+type staleReads struct {
+	places []int
+	keys   []string
+	puts   map[string][2]history.Op // the last two of each key
+}
+
+func (s *staleReads) plant(op *history.Op) {
+	key := op.Request.Key
+	older, newer := s.puts[key][0], s.puts[key][1]
+	isDue := len(s.keys) < len(s.places) && op.ID >= s.places[len(s.keys)] && !slices.Contains(s.keys, key)
+	switch {
+	case op.Request.Kind == history.Put:
+		s.puts[key] = [2]history.Op{newer, *op}
+	case op.Request.Kind == history.Get && isDue && older.Return > 0 && older.Return < newer.Call && newer.Return < op.Call:
+		op.Result = history.Result{Outcome: history.OK, KVs: []history.KV{{Key: key, Value: older.Request.Value}}}
+		s.keys = append(s.keys, key)
+	}
+}
+
+func benchOps() int {
+	ops, err := strconv.Atoi(os.Getenv("WHITEWATER_BENCH_OPS"))
+	if err != nil {
+		return 200_000
+	}
+	return ops
+}
+
+func reportPeakMemory(b *testing.B) {
 	var usage syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
 		b.Fatal(err)

@@ -29,6 +29,8 @@ type Options struct {
 	Final    bool    // every key is read through every member at the end
 	Evidence bool    // statuses, logs and write-ahead logs of the members
 	Prefix   string  // of the keys; "" = "k"
+
+	SingleDeletes bool // no delete covers a range
 }
 
 // Everything is all that the whole key space offers.

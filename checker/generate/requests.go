@@ -30,7 +30,7 @@ func (s *sim) request() history.Request {
 	case history.CAS:
 		req.Expect, req.Value = s.expected(req.Key), s.fresher()
 	case history.Delete:
-		if s.rng.IntN(8) == 0 {
+		if !s.SingleDeletes && s.rng.IntN(8) == 0 {
 			req.Key, req.End = s.span()
 		}
 	case history.Range:

@@ -1,8 +1,9 @@
 // Package linearizable judges whether all operations can have happened one after another, each between its call and its return.
 //
 // The store's revisions give an order without a search (package certificate). If it explains every answer, it proves the whole
-// history, and is checked again by other code. If an answer differs, or too little is known of the revisions, the values decide: a
-// search (package component) finds an order, or a few operations that have none.
+// history, and is checked again by other code. If an answer differs, or too little is known of the revisions, the values decide. The
+// single keys of a long history are checked as a stream (package registers). For the rest, a search (package component) finds an order, or
+// a few operations that have none.
 package linearizable
 
 import (
@@ -11,6 +12,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/registers"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -34,7 +36,7 @@ type Follower struct {
 	compacted compacting
 	ops       int // that are judged
 	started   bool
-	retiring  *retiring // has learned from all operations so far; nil = a search must read the stream for that
+	registers *registers.Checker // has seen all operations so far; nil = that needs a pass of its own
 }
 
 // Follow begins to judge a stream. The caller lets the rules learn from each piece.
@@ -54,23 +56,19 @@ func (f *Follower) Take(ctx context.Context, p *history.Piece, news []history.Re
 	if out := f.order.Outcome(); out.Undecided == "" || out.Revision > 1 || out.Total > 0 {
 		f.verifier.Take(p.Ops, steps, p.Until == history.Forever || out.Undecided != "")
 	}
-	f.prepareSearch(p)
+	f.checkRegisters(p)
 	return f.order.Missed()
 }
 
-// prepareSearch saves searchAll a pass over a long history, if its first piece shows that the revisions won't decide.
-func (f *Follower) prepareSearch(p *history.Piece) {
+// checkRegisters saves byValues a pass over a long history, if its first piece shows that the revisions won't decide.
+func (f *Follower) checkRegisters(p *history.Piece) {
 	if !f.started && !f.stream.InMemory() && f.Outcome().Undecided != "" {
-		f.retiring = newRetiring()
+		f.registers = registers.New(f.rules)
 	}
 	f.started = f.started || len(p.Ops) > 0
-	if f.retiring == nil {
-		return
+	if f.registers != nil {
+		feed(f.registers, p)
 	}
-	for _, op := range p.Ops {
-		f.retiring.learn(op)
-	}
-	f.retiring.complete = p.Until == history.Forever
 }
 
 // Forget lets go of the revisions before one.
@@ -95,8 +93,8 @@ func (f *Follower) Result(ctx context.Context, lim verdict.Limits) (verdict.Resu
 	if l.certify(); !l.certified {
 		l.findings(ctx)
 		if len(l.refuted) == 0 {
-			l.searchAll(ctx, f.retiring)
-			f.retiring = nil
+			l.byValues(ctx, f.registers)
+			f.registers = nil
 		}
 	}
 	l.compactions(ctx, &f.compacted)
@@ -119,6 +117,7 @@ type linear struct {
 
 	ops       int      // that are judged
 	inOrder   int      // how many groups of keys a search found in order
+	streamed  int      // how many keys needed no search
 	undecided []string // why others are not decided
 	skipped   int      // how many have no counterexample, because there were enough others
 	bugs      []string
@@ -175,6 +174,9 @@ func (l *linear) result() verdict.Result {
 		res.Details = append(res.Details, verdict.Count(l.skipped, "group")+" of keys may be wrong as well")
 	}
 	res.Details = append(res.Details, l.undecided...)
+	if l.streamed > 0 {
+		res.Details = append(res.Details, fmt.Sprintf("%s found linearizable as registers, without a search", verdict.Count(l.streamed, "key")))
+	}
 	if l.inOrder > 0 {
 		res.Details = append(res.Details, fmt.Sprintf("%s of keys found linearizable by search", verdict.Count(l.inOrder, "group")))
 	}

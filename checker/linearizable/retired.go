@@ -11,30 +11,24 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// searchAll searches a whole history. A long one is searched a few keys at a time, as the load retires them: one pass finds the last
-// operation on each key, and a second collects a key's operations up to there. r may have the result of the first pass.
-func (l *linear) searchAll(ctx context.Context, r *retiring) {
-	if l.stream.InMemory() {
-		l.searchIn(ctx, l.h)
+// searchRetired searches the wanted keys of a long history, and those that requests join with them. It takes a few keys at a time, as the
+// load retires them: one pass finds the last operation on each key, and a second collects a key's operations up to there.
+func (l *linear) searchRetired(ctx context.Context, wanted func(key string) bool) {
+	r := &retiring{groups: map[string]*keyGroup{}}
+	if !l.read(ctx, l.stream.EachOp(ctx, r.learn)) {
 		return
 	}
-	if r == nil || !r.complete {
-		r = newRetiring()
-		if !l.read(ctx, l.stream.EachOp(ctx, r.learn)) {
-			return
-		}
-	}
 	if r.tangled {
+		l.streamed = 0
 		if h, err := verdict.Whole(ctx, l.stream, l.lim); l.read(ctx, err) {
 			l.searchIn(ctx, h)
 		}
 		return
 	}
-	finals, err := l.stream.Finals(ctx)
-	if !l.read(ctx, err) {
+	r.choose(wanted)
+	if !l.read(ctx, l.stream.EachFinal(ctx, func(op *history.Op) { r.addFinal(op, wanted) })) {
 		return
 	}
-	r.addFinals(finals)
 	l.read(ctx, l.stream.Read(ctx, func(p *history.Piece) error {
 		for _, op := range p.Ops {
 			r.collect(op)
@@ -65,17 +59,22 @@ type retiring struct {
 	retired []*history.Op        // on keys that the load is done with, and not searched yet
 	ranges  []*history.Op        // final ones, which are about any key
 	rest    []*history.Op        // final reads of keys that the load didn't use
-
-	complete bool // a Follower has let it learn from the whole history
 }
-
-func newRetiring() *retiring { return &retiring{groups: map[string]*keyGroup{}} }
 
 // keyGroup is keys that requests name together.
 type keyGroup struct {
 	joined *keyGroup // that it has become a part of
 	last   int       // the number of the load's last operation on it
+	wanted bool
 	ops    []*history.Op
+}
+
+// root returns the group that a group has become a part of.
+func (g *keyGroup) root() *keyGroup {
+	for g.joined != nil {
+		g = g.joined
+	}
+	return g
 }
 
 // groupOf returns the group of the keys that an operation names, and makes one of them if they are in several; nil if it names none.
@@ -85,9 +84,7 @@ func (r *retiring) groupOf(op *history.Op) (group *keyGroup) {
 		if g == nil {
 			g = &keyGroup{}
 		}
-		for g.joined != nil {
-			g = g.joined
-		}
+		g = g.root()
 		if group == nil {
 			group = g
 		} else if g != group {
@@ -115,19 +112,25 @@ func isFinalRead(op *history.Op) bool {
 	return op.Stage == history.Final && (op.Request.Kind == history.Get || op.Request.Kind == history.Range)
 }
 
-// addFinals gives the final reads to their groups in advance.
-func (r *retiring) addFinals(finals []*history.Op) {
-	for _, op := range finals {
-		switch {
-		case !isFinalRead(op):
-		case op.Request.End != "":
-			r.ranges = append(r.ranges, op)
-		case r.groups[op.Request.Key] == nil:
-			r.rest = append(r.rest, op)
-		default:
-			g := r.groupOf(op)
-			g.ops = append(g.ops, op)
+// choose marks the groups that have a wanted key.
+func (r *retiring) choose(wanted func(key string) bool) {
+	for key, g := range r.groups {
+		if wanted(key) {
+			g.root().wanted = true
 		}
+	}
+}
+
+// addFinal gives a final read to its group in advance.
+func (r *retiring) addFinal(op *history.Op, wanted func(key string) bool) {
+	switch g := r.groups[op.Request.Key]; {
+	case !isFinalRead(op):
+	case op.Request.End != "":
+		r.ranges = append(r.ranges, op)
+	case g == nil && wanted(op.Request.Key):
+		r.rest = append(r.rest, op)
+	case g != nil && g.root().wanted:
+		g.root().ops = append(g.root().ops, op)
 	}
 }
 
@@ -136,7 +139,7 @@ func (r *retiring) collect(op *history.Op) {
 		return
 	}
 	g := r.groupOf(op)
-	if g == nil {
+	if g == nil || !g.wanted {
 		return
 	}
 	if g.ops = append(g.ops, op); op.ID == g.last {

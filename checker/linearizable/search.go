@@ -21,6 +21,7 @@ func (l *linear) search(ctx context.Context) {
 			l.decide(ctx, p, got, err)
 		}
 	}
+	hard = l.withoutRegisters(ctx, hard)
 	if len(hard) > 0 && len(l.refuted) == 0 {
 		if worst, _ := staleReads(l.h.Ops, l.rules); worst != nil {
 			l.refute(l.stale(ctx, []string{worst.Request.Key}, worst))
