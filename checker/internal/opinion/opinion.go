@@ -36,7 +36,7 @@ func (r *Registers) Decide(ctx context.Context, s *history.Stream) (verdict.Opin
 	defer cancel()
 	o := verdict.Opinion{Keys: r.rules.Keys()}
 	decided := r.decideRegisters(ctx, &o)
-	if r.halvings == 0 {
+	if r.below == allKeys {
 		o.Keys = len(r.keys)
 	}
 	var err error

@@ -21,11 +21,11 @@ type Registers struct {
 	seed   maphash.Seed
 	labels map[value]string // the beginnings of the first values, for pictures
 
-	keys     map[string]*register
-	ranges   map[keyRange]bool // that requests have covered; true = one may have changed keys
-	finals   []finalRange
-	halvings int
-	bytes    int
+	keys   map[string]*register
+	ranges map[keyRange]bool // that requests have covered; true = one may have changed keys
+	finals []finalRange
+	below  uint64 // keys are kept if their checksums are lower
+	bytes  int
 
 	joins        bool // some requests aren't those of registers
 	historyBytes int  // what the whole history would need in memory
@@ -77,7 +77,7 @@ const (
 // Gather begins a history. The rules have to learn from each operation before Decide is called.
 func Gather(rules certificate.Rules, budget Budget) *Registers {
 	return &Registers{
-		rules: rules, budget: budget, seed: maphash.MakeSeed(),
+		rules: rules, budget: budget, below: allKeys, seed: maphash.MakeSeed(),
 		labels: map[value]string{absent: "absent", impossible: "a contradiction"}, keys: map[string]*register{}, ranges: map[keyRange]bool{},
 	}
 }
@@ -89,11 +89,13 @@ func (r *Registers) Add(op *history.Op) {
 	verdict.EachRead(res, func(kv *history.KV) { r.historyBytes += pairBytes + len(kv.Value) })
 	s := step{call: op.Call, back: op.Return, process: int32(op.Process), maybe: res.Outcome == history.Unknown}
 	switch {
+	case isRegisterRequest(req) && !r.keeps(req.Key):
 	case !r.rules.Judged(op):
 		certificate.Named(req, func(key string) { r.of(key) }) // final ranges must not show it
 	case req.Kind == history.Range && op.Stage == history.Final && isPlain(req):
 		r.addFinal(op, s)
-	case req.End == "" && isPlain(req) && r.describe(op, &s):
+	case isRegisterRequest(req):
+		r.describe(op, &s)
 		r.add(req.Key, s)
 	case !s.maybe && onlyPuts(req):
 		r.joins, s.joint = true, true
@@ -104,9 +106,17 @@ func (r *Registers) Add(op *history.Op) {
 	default:
 		r.join(req)
 	}
-	for r.bytes > r.budget.Bytes && r.halvings <= 32 {
+	for r.bytes > r.budget.Bytes && len(r.keys) > 0 {
 		r.halve()
 	}
+}
+
+func isRegisterRequest(req *history.Request) bool {
+	switch req.Kind {
+	case history.Get, history.Put, history.Delete, history.CAS:
+		return req.End == "" && isPlain(req)
+	}
+	return false
 }
 
 // isPlain reports whether a request is about present values, and nothing else.
@@ -138,8 +148,8 @@ func (reg *register) standsAlone() bool {
 	return !reg.readWithOthers
 }
 
-// describe fills in what an operation has seen and written, or returns false if registers have no such operation.
-func (r *Registers) describe(op *history.Op, s *step) bool {
+// describe fills in what an operation on a register has seen and written.
+func (r *Registers) describe(op *history.Op, s *step) {
 	req, res := &op.Request, &op.Result
 	switch req.Kind {
 	case history.Get:
@@ -160,10 +170,7 @@ func (r *Registers) describe(op *history.Op, s *step) bool {
 		default:
 			s.sees = found
 		}
-	default:
-		return false
 	}
-	return true
 }
 
 func (r *Registers) found(kvs []history.KV, otherwise value) value {
@@ -246,12 +253,22 @@ func (r *Registers) of(key string) *register {
 	return reg
 }
 
-func (r *Registers) keeps(key string) bool {
-	return r.halvings == 0 || uint64(crc32.ChecksumIEEE([]byte(key))) < uint64(1<<32)>>r.halvings
-}
+// allKeys is above every checksum.
+const allKeys = 1 << 32
 
+// checksum has no seed, so that the same keys are kept each time.
+func checksum(key string) uint64 { return uint64(crc32.ChecksumIEEE([]byte(key))) }
+
+func (r *Registers) keeps(key string) bool { return r.below == allKeys || checksum(key) < r.below }
+
+// halve gives up half of the keys, and as many of those that are still to come. The last key only goes if it is too large by itself.
 func (r *Registers) halve() {
-	r.halvings++
+	var sums []uint64
+	for key := range r.keys {
+		sums = append(sums, checksum(key))
+	}
+	slices.Sort(sums)
+	r.below = sums[len(sums)/2]
 	for key, reg := range r.keys {
 		if !r.keeps(key) {
 			r.bytes -= keyBytes + len(key) + stepBytes*len(reg.steps)
