@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -72,25 +73,27 @@ func (j *judging) qualify(ctx context.Context, results []Result) error {
 		return nil
 	}
 	var all []*Counterexample
-	keys := map[string]bool{}
+	keys := map[string]*keyOps{}
 	for _, r := range results {
 		for i := range r.Counterexample {
 			if c := &r.Counterexample[i]; r.Verdict == Fail && !verdict.OfMembers(r.Checker) && len(c.Ops) > 0 {
-				all, keys[client.KeyOf(c)] = append(all, c), true
+				all = append(all, c)
+				key := client.KeyOf(c)
+				keys[key] = cmp.Or(keys[key], &keyOps{proof: map[int]bool{}})
+				keys[key].explain(c)
 			}
 		}
 	}
 	if len(all) == 0 {
 		return nil
 	}
-	ops := map[string][]history.Op{}
 	err := j.stream.EachOp(ctx, func(op *history.Op) {
-		if key := op.Request.Key; keys[key] {
-			ops[key] = append(ops[key], *op)
+		if ops := keys[op.Request.Key]; ops != nil {
+			ops.add(op)
 		}
 	})
 	for _, c := range all {
-		client.Qualify(ctx, c, j.stream.Outline, ops[client.KeyOf(c)], j.lim)
+		client.Qualify(ctx, c, j.stream.Outline, keys[client.KeyOf(c)].ops, j.lim)
 	}
 	for i := range results {
 		if r := &results[i]; len(r.Counterexample) > 0 && r.Counterexample[0].Finding.RestsOn != nil {

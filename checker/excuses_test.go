@@ -55,15 +55,20 @@ func TestEveryExcuseHasItsCases(t *testing.T) {
 func TestTooLargeToBlame(t *testing.T) {
 	for _, c := range []struct {
 		meta   history.Meta
+		hasLog bool
 		memory string
 		want   Verdict
 	}{
-		{history.Meta{Client: "c"}, "too little", Unknown},
-		{history.Meta{Client: "c"}, "", Fail},
-		{history.Meta{}, "too little", Fail},
+		{history.Meta{Client: "c"}, true, "too little", Unknown},
+		{history.Meta{Client: "c"}, true, "", Fail},
+		{history.Meta{Client: "c"}, false, "too little", Fail}, // the whole history couldn't show a retry either
+		{history.Meta{}, true, "too little", Fail},
 	} {
 		h := parse(t, "p0 n1 [1ms 2ms] put x 1 -> ok rev=2\np1 n1 [3ms 4ms] get x -> absent rev=1")
 		h.Meta = c.meta
+		if c.hasLog {
+			h.Evidence = []history.Evidence{{Node: "n1", WAL: &history.WAL{}}}
+		}
 		j := &judging{stream: h.Pieces(1), lim: Limits{}.OrDefaults().Sharing(), checkers: []Checker{named("revisions")}, tooLarge: c.memory}
 		got, err := j.run(t.Context(), nil)
 		if err != nil || got[0].Verdict != c.want || (c.want == Unknown) != (got[0].Doubt == excuse.TooLarge) {

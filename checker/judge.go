@@ -89,6 +89,13 @@ type judging struct {
 // run returns what each check concludes. If a client program sent the load, the store is judged by what it was really asked.
 func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result, error) {
 	results := make([]Result, len(j.checkers))
+	if j.mayTakeClientAtItsWord() {
+		done, err := j.runAsRecorded(ctx, results, also)
+		if done || err != nil {
+			return results, err
+		}
+		also = nil
+	}
 	var ofStore, recorded []int
 	for i, c := range j.checkers {
 		if !j.stream.Outline.Meta.HasClientProgram() || slices.Contains(ofClients, c.Name) {
@@ -101,13 +108,7 @@ func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result,
 	if j.seen = seen; err != nil {
 		return nil, err
 	}
-	if wrong := seen.Malformed; len(wrong) > 0 {
-		for i, c := range j.checkers {
-			results[i] = Result{Checker: c.Name, Why: "this is not a valid history: " + wrong[0], Details: verdict.Clip(wrong[1:])}
-		}
-		return results, nil
-	}
-	if len(ofStore) == 0 {
+	if j.rejectMalformed(results) || len(ofStore) == 0 {
 		return results, nil
 	}
 	h, err := j.whole(ctx)
@@ -121,6 +122,18 @@ func (j *judging) run(ctx context.Context, also func(*history.Piece)) ([]Result,
 		j.doubt(results)
 	}
 	return results, err
+}
+
+// rejectMalformed fills in all results if the history isn't a valid one, and reports whether it did.
+func (j *judging) rejectMalformed(results []Result) bool {
+	wrong := j.seen.Malformed
+	if len(wrong) == 0 {
+		return false
+	}
+	for i, c := range j.checkers {
+		results[i] = Result{Checker: c.Name, Why: "this is not a valid history: " + wrong[0], Details: verdict.Clip(wrong[1:])}
+	}
+	return true
 }
 
 // judge fills in the results of some checks: first of those that follow the stream, then of those that need all of it.

@@ -19,6 +19,17 @@ import (
 // Check judges the program that sent the load, if it wasn't Whitewater's own client: it kept to the protocol, sent each
 // write once, and gave no wrong answer of its own. All other checks judge the store by what it was really asked; see asked.
 func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.Result {
+	return judge(ctx, h, len(h.Ops), lim)
+}
+
+// CheckProtocol is Check for the outline of a history with so many operations, whose responses are known to be consistent.
+func CheckProtocol(ops int) check.Func {
+	return func(ctx context.Context, outline *history.History, lim verdict.Limits) verdict.Result {
+		return judge(ctx, outline, ops, lim)
+	}
+}
+
+func judge(ctx context.Context, h *history.History, ops int, lim verdict.Limits) verdict.Result {
 	f := check.NewFindings(Name, h, lim)
 	if !h.Meta.HasClientProgram() {
 		return f.Done(0, "", "Whitewater's own client sent the load")
@@ -35,8 +46,8 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 		}
 		f.Fail(verdict.Of(kind), what, nil).Show(check.LinesTable("what the client did", h.Meta.ClientFaults))
 	}
-	if n := len(h.Ops); n > 0 && h.Meta.ClientCPU > 0 {
-		f.Note("CPU time of the client: %.1f s, %.0f µs for each operation", h.Meta.ClientCPU.Seconds(), float64(h.Meta.ClientCPU.Microseconds())/float64(n))
+	if ops > 0 && h.Meta.ClientCPU > 0 {
+		f.Note("CPU time of the client: %.1f s, %.0f µs for each operation", h.Meta.ClientCPU.Seconds(), float64(h.Meta.ClientCPU.Microseconds())/float64(ops))
 	}
 	for _, what := range h.Meta.ClientNotes {
 		f.Note("%s", what)
@@ -55,7 +66,7 @@ func Check(ctx context.Context, h *history.History, lim verdict.Limits) verdict.
 	if lim.NoEvidence || !slices.ContainsFunc(h.Evidence, func(e history.Evidence) bool { return e.WAL != nil }) {
 		pass = "the client introduced no wrong responses; whether it sent a write twice wasn't checked, because no member's log was read"
 	}
-	return f.Done(len(h.Ops), pass, "no operations")
+	return f.Done(ops, pass, "no operations")
 }
 
 // mixedUp is the kind of finding of a client that answered a request twice, or one that it never got. Any of its answers may be wrong then.
