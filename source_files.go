@@ -16,11 +16,12 @@ import "embed"
 //go:embed checker/internal/broken/*[^t].go
 //go:embed checker/internal/doubt/doubt.go
 //go:embed checker/internal/opinion/*[^t].go
+//go:embed checker/internal/registers/*[^t].go
 //go:embed checker/keys/*[^t].go
 //go:embed checker/known/*[^t].go
 //go:embed checker/leaks/*[^t].go
 //go:embed checker/leases/*[^t].go checker/leases/doubt.go
-//go:embed checker/linearizable/*[^t].go
+//go:embed checker/linearizable/*[^t].go checker/linearizable/excerpt.go
 //go:embed checker/linearizable/certificate/*[^t].go checker/linearizable/certificate/past.go
 //go:embed checker/linearizable/component/*[^t].go checker/linearizable/component/component.go checker/linearizable/component/content.go checker/linearizable/component/restrict.go checker/linearizable/component/split.go
 //go:embed checker/lists/*[^t].go

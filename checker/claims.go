@@ -17,15 +17,12 @@ var ofClients = []string{client.Name, "activity", "availability"}
 // bind replaces the checks of answers where these can't be judged. If the store may lose acknowledged writes, "serializable" still checks
 // that its values were written. The others only apply if the history is to be judged as if the store were linearizable.
 func bind(checkers []Checker, h *history.History) []Checker {
-	why, kept := "", ""
-	switch {
-	case h.Meta.ExistingKeys != "":
-		why = "the load only read keys that other clients write, so its responses can't be checked"
-	case h.Meta.Lossy && h.Meta.Judge != "linearizable":
-		why = "the store doesn't claim to keep acknowledged writes; --judge linearizable makes any loss that clients see a violation"
-		kept = "serializable"
-	default:
+	why, kept := unjudged(&h.Meta), ""
+	if why == "" {
 		return checkers
+	}
+	if h.Meta.ExistingKeys == "" {
+		kept = "serializable"
 	}
 	skip := func(context.Context, *history.History, Limits) Result { return Result{Verdict: Skipped, Why: why} }
 	bound := slices.Clone(checkers)
@@ -37,6 +34,17 @@ func bind(checkers []Checker, h *history.History) []Checker {
 		}
 	}
 	return bound
+}
+
+// unjudged says why a run's responses needn't be linearizable; "" = they must be.
+func unjudged(m *history.Meta) string {
+	switch {
+	case m.ExistingKeys != "":
+		return "the load only read keys that other clients write, so its responses can't be checked"
+	case m.Lossy && m.Judge != "linearizable":
+		return "the store doesn't claim to keep acknowledged writes; --judge linearizable makes any loss that clients see a violation"
+	}
+	return ""
 }
 
 // lossCounter is the check "durable" for a store that may lose writes. It counts them, but has no verdict.

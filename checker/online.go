@@ -16,12 +16,15 @@ import (
 // Online certifies a run while it goes on, behind what is in flight, in memory that does not grow with the run. It decides
 // nothing: the checks after the run do. It is for one goroutine.
 type Online struct {
-	feed  *certificate.Feed
-	asked [2]map[uint64]struct{} // hashes of what the latest operations asked to put, and those before them
-	end   *Certified             // another client may have written to the load's keys: nothing is certified from there on
+	feed      *certificate.Feed
+	values    *onlineValues          // for a store whose revisions don't decide
+	revisions bool                   // false = a client program sends the load, and its retries would look like revisions that nobody asked for
+	asked     [2]map[uint64]struct{} // hashes of what the latest operations asked to put, and those before them
+	end       *Certified             // another client may have written to the load's keys: nothing is certified from there on
 }
 
-// Certified is how far a run is certified by its store's revisions, and what was found until there.
+// Certified is how far a run is checked, and what was found until there. If its store's revisions don't decide, the values do, and Revision
+// is 0.
 type Certified struct {
 	Revision int64         `json:"revision"`
 	Through  time.Duration `json:"through_ns"` // whatever had returned by then is certified
@@ -37,7 +40,11 @@ func NewOnline(meta history.Meta, checks []string) *Online {
 	if len(checks) > 0 && !slices.Contains(checks, "linearizable") {
 		return nil
 	}
-	return &Online{feed: certificate.NewFeed(meta.Judge == "linearizable"), asked: [2]map[uint64]struct{}{{}, {}}}
+	feed := certificate.NewFeed(meta.Judge == "linearizable")
+	o := &Online{feed: feed, values: newOnlineValues(feed.Rules()), revisions: !meta.HasClientProgram(), asked: [2]map[uint64]struct{}{{}, {}}}
+	o.values.describe(&meta)
+	feed.Each(o.values.add)
+	return o
 }
 
 // askedKept is how many puts are remembered at least. A change that an older one asked for ends the certification without a finding.
@@ -50,6 +57,9 @@ func (o *Online) Add(records []history.Record, until time.Duration) Certified {
 		o.asked[0], o.asked[1] = o.asked[1], o.asked[0]
 	}
 	for _, r := range records {
+		if r.Meta != nil {
+			o.values.describe(r.Meta)
+		}
 		if r.Call != nil {
 			verdict.EachPut(&r.Call.Request, func(p verdict.Pair) { o.asked[0][check.PairHash(p)] = struct{}{} })
 		}
@@ -59,11 +69,31 @@ func (o *Online) Add(records []history.Record, until time.Duration) Certified {
 		}
 		o.feed.Add(r)
 	}
-	return o.certified(o.feed.Now(until))
+	outcome := o.feed.Now(until)
+	o.values.advance()
+	return o.combined(outcome)
 }
 
 // Finish certifies what is left when everything was added.
-func (o *Online) Finish() Certified { return o.certified(o.feed.Finish()) }
+func (o *Online) Finish() Certified {
+	outcome := o.feed.Finish()
+	o.values.finish()
+	return o.combined(outcome)
+}
+
+// combined prefers what the revisions show, because they also cover ranges and transactions.
+func (o *Online) combined(r certificate.Outcome) Certified {
+	byValues := o.values.certified()
+	if !o.revisions {
+		return byValues
+	}
+	c := o.certified(r)
+	undecided := c.Stopped != "" && c.Findings == 0 && o.end == nil
+	if undecided && (byValues.Findings > 0 || byValues.Stopped == "" || c.Revision <= 1) {
+		return byValues
+	}
+	return c
+}
 
 // certified returns how far the run was checked. A change that no operation asked for was made by another client, or the store made it up.
 // Only the members' logs can show which, after the run. So findings count only up to there.
@@ -101,10 +131,10 @@ func (c *Certified) Agree(ctx context.Context, h *history.History, results []Res
 // AgreeWith is Agree for a history that needn't fit in memory.
 func (c *Certified) AgreeWith(ctx context.Context, s *history.Stream, results []Result, lim Limits) {
 	i := slices.IndexFunc(results, func(r Result) bool { return r.Checker == "linearizable" && r.Verdict == Pass })
-	if c.Findings == 0 || i < 0 {
+	if c.Findings == 0 || i < 0 || s.Outline.Meta.HasClientProgram() { // the program may be to blame, and the check "client" then says so
 		return
 	}
-	if again, err := JudgeFrom(ctx, s, []string{"revisions"}, lim, nil); err != nil || again[0].Verdict != Pass {
+	if again, err := JudgeFrom(ctx, s, []string{"revisions"}, lim, nil); err != nil || again[0].Verdict != Pass && again[0].Verdict != Skipped {
 		return
 	}
 	results[i].Verdict, results[i].Why = Unknown, "a violation that was found during the run was not found again afterwards"

@@ -126,9 +126,6 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 		say("load.keys.val-size", "%v is too large: at most %v", s.Load.Keys.ValSize, maxValSize)
 	}
 	all = slices.Concat(all, s.misfits(), s.requestComplaints(), s.programComplaints(), s.dataComplaints(), s.siteComplaints())
-	if s.Target.Client != "" && s.Abort.On != "" {
-		say("abort.on", "can't be combined with target.client: only the checks after the run can tell whether the client or the store is at fault")
-	}
 	if _, ok := s.Target.Args[""]; ok {
 		say("target.args", "expected NAME: VALUE, and a name is empty")
 	}

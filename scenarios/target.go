@@ -74,9 +74,6 @@ func (s *Scenario) misfits() (all []complaint) {
 	if setting := s.Target.ofEtcd(); setting != "" {
 		all = append(all, complaint{"target." + setting, "can't be combined with a target file: " + s.Target.Name + " says how members are started"})
 	}
-	if s.Abort.On != "" {
-		all = append(all, complaint{"abort.on", "can't be combined with a target file: its store is checked after the run"})
-	}
 	return all
 }
 

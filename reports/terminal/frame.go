@@ -16,7 +16,7 @@ func Frame(s Snapshot, style Style) []string {
 		return style.clip("  " + style.paint(pad(label, 5), dim) + " " + text)
 	}
 	lines := []string{row("run", runLine(s, style)), row("ops", opsLine(s, style)), row("nodes", nodesLine(s, style))}
-	if s.Certified > 0 {
+	if s.Certified > 0 || s.CheckedOps > 0 {
 		lines = append(lines, row("order", orderLine(s, style)))
 	}
 	if s.Fault != "" || s.Next != "" {
@@ -74,7 +74,11 @@ func opsLine(s Snapshot, style Style) string {
 
 // orderLine says how far the order of what happened is known to be right.
 func orderLine(s Snapshot, style Style) string {
-	text := fmt.Sprintf("checked up to revision %s, %s behind the store", claims.Thousands(s.Certified), claims.ShowDuration(s.Behind))
+	checked := "up to revision " + claims.Thousands(s.Certified)
+	if s.Certified == 0 {
+		checked = claims.Thousands(int64(s.CheckedOps)) + " operations"
+	}
+	text := fmt.Sprintf("checked %s, %s behind the store", checked, claims.ShowDuration(s.Behind))
 	if s.Violations > 0 {
 		text = style.paint(fmt.Sprintf("✗ violations: %d", s.Violations), red) + "   " + text
 	}

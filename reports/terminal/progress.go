@@ -35,6 +35,7 @@ type Snapshot struct {
 	Next       string        // what comes next: "partition at 40 s"
 
 	Certified  int64         // the revision up to which the run is certified so far; 0 = it is not
+	CheckedOps int           // how many operations are checked so far, if there are no revisions to go by
 	Behind     time.Duration // how long ago whatever has returned since was not certified yet
 	Violations int           // found until there
 }
@@ -113,6 +114,9 @@ func (p *plainLines) Show(s Snapshot) {
 			p.explained = true
 		}
 	}
+	if s.CheckedOps > 0 {
+		certified = fmt.Sprintf(" checked=%d behind=%s", s.CheckedOps, compact(s.Behind))
+	}
 	leader := "" // some members say nothing about that
 	if s.Leader != "" || s.Leaderless > 0 {
 		leader = " leader=" + cmp.Or(string(s.Leader), "none")
@@ -157,6 +161,7 @@ type progressLine struct {
 	Fault   string         `json:"fault,omitempty"`
 
 	Certified  int64   `json:"certified_rev,omitempty"`
+	CheckedOps int     `json:"checked_ops,omitempty"`
 	Behind     float64 `json:"certified_behind_s,omitempty"`
 	Violations int     `json:"violations,omitempty"`
 }
@@ -171,7 +176,7 @@ func (j *jsonLines) Show(s Snapshot) {
 	_ = j.w.Encode(progressLine{Type: "progress", T: s.At.Seconds(), Stage: s.Stage,
 		Ops: s.Ops, OK: s.OK, Fail: s.Fail, Unknown: s.Unknown, Offered: s.Offered,
 		P50: float64(s.P50) / 1e6, P99: float64(s.P99) / 1e6, Leader: s.Leader, Term: s.Term, Fault: s.Fault,
-		Certified: s.Certified, Behind: float64(s.Behind.Milliseconds()) / 1e3, Violations: s.Violations}) // progress is best effort
+		Certified: s.Certified, CheckedOps: s.CheckedOps, Behind: float64(s.Behind.Milliseconds()) / 1e3, Violations: s.Violations}) // progress is best effort
 }
 
 func (j *jsonLines) Event(at time.Duration, text string) {

@@ -67,8 +67,12 @@ func (e *earlyCheck) review(b batch) error {
 		if c.Findings > 0 && was.Findings == 0 {
 			e.found(b, "violation: "+c.First[0])
 		}
-		if c.Stopped != "" && was.Stopped == "" && c.Revision > 1 {
+		switch {
+		case c.Stopped == "" || was.Stopped != "":
+		case c.Revision > 1:
 			e.progress.Event(b.now-b.meta.LoadStart, fmt.Sprintf("online checking stopped at revision %d: %s", c.Revision, c.Stopped))
+		case was.Ops > 0 || e.scenario.Abort.On != "":
+			e.progress.Event(b.now-b.meta.LoadStart, "online checking stopped: "+c.Stopped)
 		}
 	}
 	if rule := e.scenario.Abort; rule.On == scenarios.Violation && e.foundAt > 0 && b.now >= e.foundAt+rule.Grace {

@@ -46,8 +46,6 @@ func startOnline(run *live.Run, s *scenarios.Scenario) *online {
 	switch {
 	case judge == nil:
 		why = "no selected check verifies the order of operations"
-	case plan.Dial != nil:
-		why = "a client program sends the load, and may itself be the cause of a violation"
 	case run.Choices.Generators > 1 && run.Cluster.Post != nil:
 		why = "load generators on other machines use different clocks"
 	case !plan.Observe && s.Abort.On == "":

@@ -64,9 +64,12 @@ func (v *progressView) observe(b batch) error {
 	v.snap.Recent = v.snap.Recent[max(0, len(v.snap.Recent)-recentSeconds):]
 	v.snap.At, v.snap.Stage = b.now-b.meta.LoadStart, stageAt(b.now, b.meta)
 	v.members(b.now)
-	v.snap.Certified = 0
-	if c := v.certified; c.Revision > 1 && c.Stopped == "" {
+	v.snap.Certified, v.snap.CheckedOps = 0, 0
+	if c := v.certified; c.Stopped == "" && (c.Revision > 1 || c.Revision == 0 && c.Ops > 0) {
 		v.snap.Certified, v.snap.Violations = c.Revision, c.Findings
+		if c.Revision == 0 {
+			v.snap.CheckedOps = c.Ops
+		}
 		v.snap.Behind = (b.now - c.Through).Round(100 * time.Millisecond)
 	}
 	v.progress.Show(v.snap)
