@@ -101,9 +101,9 @@ func TestScenarioWithTargetFile(t *testing.T) {
 		t.Errorf("%+v, %v", s, err)
 	}
 	for text, want := range map[string]string{
-		"target: { name: kv.yaml, tls: true }":                "target.tls: can't be combined with a target file",
-		"target: { name: kv.yaml, snapshot-count: 5 }":        "target.snapshot-count: can't be combined with a target file",
-		"target: { name: kv.yml2 }":                           `unknown value "kv.yml2" in name`,
+		"target: { name: kv.yaml, tls: true }":         "target.tls: can't be combined with a target file",
+		"target: { name: kv.yaml, snapshot-count: 5 }": "target.snapshot-count: can't be combined with a target file",
+		"target: { name: kv.yml2 }":                    `unknown value "kv.yml2" in name`,
 	} {
 		if _, err := Parse("s.yaml", []byte("version: 1\n"+text), known); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
