@@ -8,8 +8,8 @@ import (
 
 // lateness follows when Whitewater itself was short of CPU time: it sent operations late although their clients were free.
 type lateness struct {
-	free map[history.Process]time.Duration // since when
-	late []period                          // in order
+	free map[history.Process]*time.Duration // since when
+	late []period                           // in order
 }
 
 // muchTooLate is the least delay that counts.
@@ -21,17 +21,21 @@ func (l *lateness) add(m *history.Meta, op *history.Op) {
 		return
 	}
 	if l.free == nil {
-		l.free = map[history.Process]time.Duration{}
+		l.free = map[history.Process]*time.Duration{}
 	}
 	free, known := l.free[op.Process]
+	if !known {
+		free = new(time.Duration)
+		l.free[op.Process] = free
+	}
 	neverWaited := m.MostClients > 0 && m.Waited == 0
-	if from := max(op.Due, free); (known || neverWaited) && op.Call-from >= muchTooLate {
+	if from := max(op.Due, *free); (known || neverWaited) && op.Call-from >= muchTooLate {
 		for n := len(l.late); n > 0 && l.late[n-1].to >= from; n-- {
 			from, l.late = min(from, l.late[n-1].from), l.late[:n-1]
 		}
 		l.late = append(l.late, period{from, op.Call})
 	}
-	l.free[op.Process] = op.Return
+	*free = op.Return
 	if op.Result.Outcome == history.Unknown {
 		delete(l.free, op.Process) // that process sends nothing more
 	}

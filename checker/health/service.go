@@ -88,7 +88,7 @@ func (s *service) sampled(node history.NodeID, call time.Duration) bool {
 
 // reach says that all operations that were called before a moment have been added.
 func (s *service) reach(until time.Duration) {
-	for _, at := range s.returns.Before(until) {
+	for _, at := range s.returns.Bounds(until, s.shortest) {
 		s.endSilence(at)
 	}
 	from := 0

@@ -69,8 +69,9 @@ func (s *stalls) step(w *check.Window) {
 		if op.Stage == history.Final {
 			continue
 		}
-		if s.cluster.add(op); s.members[op.Node] != nil {
-			s.members[op.Node].add(op)
+		s.cluster.add(op)
+		if member := s.members[op.Node]; member != nil {
+			member.add(op)
 		}
 		if s.brief != nil {
 			s.brief.add(op)
