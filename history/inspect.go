@@ -23,11 +23,11 @@ func (h HashKV) Keys() []string {
 // Hash returns the hash that an operation was answered, or false if it didn't ask for one.
 func (op *Op) Hash() (h HashKV, ok bool) {
 	if op.Request.Kind != Inspect || op.Request.Value != "hash" || op.Result.Outcome != OK || len(op.Result.Keys) != 2 {
-		return h, false
+		return HashKV{}, false
 	}
-	h.Revision = op.Request.Revision
-	_, err := fmt.Sscanf(op.Result.Keys[0]+" "+op.Result.Keys[1], "%x compacted=%d", &h.Hash, &h.Compact)
-	return h, err == nil
+	scanned := HashKV{Revision: op.Request.Revision} // it escapes, so scanning into h would allocate for every operation
+	_, err := fmt.Sscanf(op.Result.Keys[0]+" "+op.Result.Keys[1], "%x compacted=%d", &scanned.Hash, &scanned.Compact)
+	return scanned, err == nil
 }
 
 // Backup is what a client has found in a snapshot that it has downloaded from a member.

@@ -60,7 +60,8 @@ func readRecords(c *cutter, each func(Record) error, newParser func() *parser) (
 func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser), each func(*block) error) (torn bool, err error) {
 	parsers := cmp.Or(c.parsers, runtime.GOMAXPROCS(0))
 	work, queue, quit := make(chan *block), make(chan *block, 2*parsers), make(chan struct{})
-	c.free, c.long, c.quit = make(chan *block, cap(queue)), make(chan []byte, parsers), quit
+	// Beside the blocks in the queue, one is being filled, and one is being used.
+	c.free, c.long, c.quit = make(chan *block, cap(queue)+2), make(chan []byte, parsers), quit
 	for range parsers {
 		c.long <- nil
 	}
@@ -110,10 +111,12 @@ func readBlocks(c *cutter, newParser func() *parser, parse func(*block, *parser)
 
 // parser is what lines are parsed with.
 type parser struct {
-	names *names
-	arena *arena
-	large *largeValues
-	calls map[int]call // by operation: those that have not returned yet; nil = calls are records like all others
+	names   *names
+	arena   *arena
+	large   *largeValues
+	quick   *quickParser // nil = records share nothing that could be changed
+	padding *Padding     // nil = the lines are complete
+	calls   map[int]call // by operation: those that have not returned yet; nil = calls are records like all others
 	// wants reports whether a line may be one that the reader looks for; nil = all are.
 	wants func(line []byte) bool
 }
@@ -130,7 +133,14 @@ func (b *block) parse(p *parser) {
 	line := b.line
 	for text := b.text; len(text) > 0; line++ {
 		one, rest, ended := bytes.Cut(text, []byte{'\n'})
-		if text = rest; p.wants != nil && !p.wants(one) {
+		text = rest
+		if p.quick != nil {
+			if op := p.quick.parse(one); op != nil {
+				b.records = append(b.records, Record{Return: op})
+				continue
+			}
+		}
+		if p.wants != nil && !p.wants(one) {
 			continue
 		}
 		if id, found := callOf(one); found && ended && p.calls != nil {
@@ -202,7 +212,11 @@ func cutNumber(text []byte, prefix string) (n int64, rest []byte, found bool) {
 const NewerRelease = "if the history was written by a newer release of Whitewater, check it with that release"
 
 // parseLine reads one line; ok is false if it is empty or a comment. One that is wrong and has no newline was cut off.
+// It restores the padding in place, so it must only get a line once.
 func parseLine(text []byte, line int, ended bool, p *parser) (r Record, ok bool, err error) {
+	if p.padding != nil {
+		p.padding.Swap(text)
+	}
 	s := &jsonScanner{b: text, names: p.names, arena: p.arena, large: p.large}
 	if first := s.next(); first == 0 && ended || first != '{' && IsComment(text) {
 		return r, false, nil

@@ -22,7 +22,8 @@ type Stream struct {
 	assumed *Outcome    // the reading of the file's ambiguous responses; nil = as recorded
 }
 
-// Piece is the next part of a history. Its records must not be changed. Keeping one of them doesn't keep the others.
+// Piece is the next part of a history. Its records must not be changed, because they may share strings, lists, and what they point to.
+// Keeping one of them doesn't keep the others.
 type Piece struct {
 	Ops       []*Op      // complete, in the order of their calls, and numbered as in the whole history
 	Responses []Delivery // those of each watch in their order
@@ -90,7 +91,28 @@ func OpenStream(ctx context.Context, open func(offset int64) (io.ReadCloser, err
 
 // OpenStream is quicker than the function of that name. The notes must cover the journal, or be empty.
 func (n *Notes) OpenStream(ctx context.Context, open func(offset int64) (io.ReadCloser, error), failed func(error) error) (*Stream, error) {
-	s, err := (&streamFile{open: open, failed: failed}).skim(ctx, n.passages...)
+	return n.openFile(ctx, &streamFile{open: open, failed: failed})
+}
+
+// Padding restores the padding of values, which a compressed history leaves out.
+type Padding struct {
+	// Swap restores all strings of a line, in place.
+	Swap func(line []byte)
+	// Inspect reports whether Swap changes the contents of one string. If blanked is true, the result is Value(name, len(text)).
+	Inspect func(text []byte) (name []byte, blanked, changed bool)
+	// Value returns the padded value of a name, which begins with that name.
+	Value func(name []byte, size int) string
+}
+
+// OpenPaddedStream is OpenStream for the lines of a compressed history, in which tildes stand for the padding of values. It is quicker
+// than restoring the padding first, because it only does that once for a value that comes again.
+func (n *Notes) OpenPaddedStream(ctx context.Context, padding Padding, open func(offset int64) (io.ReadCloser, error),
+	failed func(error) error) (*Stream, error) {
+	return n.openFile(ctx, &streamFile{open: open, failed: failed, padding: &padding})
+}
+
+func (n *Notes) openFile(ctx context.Context, f *streamFile) (*Stream, error) {
+	s, err := f.skim(ctx, n.passages...)
 	if err == nil {
 		s.file.pieceSize = min(max(s.Ops/32, pieceRecords/4), pieceRecords)
 	}

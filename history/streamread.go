@@ -8,6 +8,7 @@ import (
 	"io"
 	"iter"
 	"math"
+	"runtime"
 	"slices"
 	"sort"
 	"sync"
@@ -63,13 +64,15 @@ func (f *streamFile) cutPieces(ctx context.Context, want selection, each func(*P
 	}
 	if len(sections) > 0 {
 		lines := lineRange{sections[0].position, min(f.end, sections[len(sections)-1].end)}
-		_, err := f.blocks(ctx, lines, 0, f.wanting(f.filter(want)), (*block).parse, func(b *block) error {
-			for _, r := range b.records {
-				switch w := f.watches[r.WatchID]; {
+		_, err := f.blocks(ctx, lines, 0, f.ofOperations(want), (*block).parse, func(b *block) error {
+			for i := range b.records {
+				switch r := &b.records[i]; {
 				case r.Return != nil && r.Return.Call >= want.since:
 					c.ops, c.fresh = append(c.ops, calledOp{r.Return.Call, r.Return}), c.fresh+1
-				case r.Response != nil && want.responses && w != nil && !w.Replays():
-					c.responses, c.fresh = append(c.responses, Delivery{w, r.Response}), c.fresh+max(1, len(r.Response.Events))
+				case r.Response != nil && want.responses:
+					if w := f.watches[r.WatchID]; w != nil && !w.Replays() {
+						c.responses, c.fresh = append(c.responses, Delivery{w, r.Response}), c.fresh+max(1, len(r.Response.Events))
+					}
 				}
 			}
 			c.bytes += len(b.text)
@@ -126,15 +129,7 @@ type calledOp struct {
 
 // cut takes what was called or delivered before a moment.
 func (c *pieceCutter) cut(until time.Duration) *Piece {
-	slices.SortStableFunc(c.ops, func(a, b calledOp) int {
-		switch {
-		case a.call < b.call:
-			return -1
-		case a.call > b.call:
-			return 1
-		}
-		return compareOps(a.op, b.op)
-	})
+	sortByCall(c.ops)
 	n := sort.Search(len(c.ops), func(i int) bool { return c.ops[i].call >= until && until < Forever })
 	p := &Piece{Ops: make([]*Op, n), Until: until}
 	for i, x := range c.ops[:n] {
@@ -150,6 +145,35 @@ func (c *pieceCutter) cut(until time.Duration) *Piece {
 	})
 	c.fresh, c.bytes, c.until = 0, 0, until
 	return p
+}
+
+// sortByCall is a stable sort. Operations come in the order of their returns, so few are far from their places, and an insertion sort is
+// the quickest. It gives up if that isn't so.
+func sortByCall(ops []calledOp) {
+	const movesPerOp = 32
+	moves := 0
+	for i := 1; i < len(ops); i++ {
+		x, to := ops[i], i
+		for to > 0 && (ops[to-1].call > x.call || ops[to-1].call == x.call && ops[to-1].op.ID > x.op.ID) {
+			to--
+		}
+		if to < i {
+			copy(ops[to+1:], ops[to:i])
+			ops[to] = x
+		}
+		moves += i - to
+		if moves > movesPerOp*len(ops) {
+			slices.SortStableFunc(ops, compareCalled)
+			return
+		}
+	}
+}
+
+func compareCalled(a, b calledOp) int {
+	if a.call != b.call {
+		return cmp.Compare(a.call, b.call)
+	}
+	return compareOps(a.op, b.op)
 }
 
 // errEnough ends the reading of a journal before its end.
@@ -211,7 +235,7 @@ func (f *streamFile) entries(ctx context.Context, at logPlace) iter.Seq2[[]Entry
 // whole reads everything.
 func (f *streamFile) whole(ctx context.Context) (*History, error) {
 	var j Journal
-	settled := func() *parser { return &parser{arena: &arena{}, calls: map[int]call{}} }
+	settled := func() *parser { return &parser{arena: &arena{}, calls: map[int]call{}, padding: f.padding} }
 	_, err := f.blocks(ctx, lineRange{end: f.end}, 0, settled, (*block).parse, func(b *block) error {
 		for _, r := range b.records {
 			j.Add(r)
@@ -225,7 +249,16 @@ func (f *streamFile) whole(ctx context.Context) (*History, error) {
 }
 
 func (f *streamFile) wanting(wants func([]byte) bool) func() *parser {
-	return func() *parser { return &parser{wants: wants, large: &f.large} }
+	return func() *parser { return &parser{wants: wants, large: &f.large, padding: f.padding} }
+}
+
+// ofOperations is wanting for a reader of all operations, whose parsers have the fast path.
+func (f *streamFile) ofOperations(want selection) func() *parser {
+	return func() *parser {
+		p := f.wanting(f.filter(want))()
+		p.quick = &quickParser{padding: f.padding, pairs: recentPairs{room: recentPairBytes / runtime.GOMAXPROCS(0)}}
+		return p
+	}
 }
 
 // blocks is readBlocks for some lines of the file, with so many parsers (0 = one for each processor). It ends when ctx does.

@@ -12,6 +12,7 @@ import (
 type streamFile struct {
 	open      func(offset int64) (io.ReadCloser, error)
 	failed    func(error) error
+	padding   *Padding // nil = the lines are complete
 	pieceSize int
 	blockSize int // 0 = the usual one
 	large     largeValues
@@ -67,7 +68,7 @@ func (f *streamFile) skim(ctx context.Context, known ...passage) (*Stream, error
 	o := &outlining{file: f, firstCall: Forever}
 	var at position
 	readTo := func(end int64) (torn bool, err error) {
-		newParser := func() *parser { return &parser{calls: map[int]call{}, large: &f.large} }
+		newParser := func() *parser { return &parser{calls: map[int]call{}, large: &f.large, padding: f.padding} }
 		return f.blocks(ctx, lineRange{at, end}, 0, newParser, (*block).skim, func(b *block) error { o.add(b); return nil })
 	}
 	for _, p := range known {

@@ -43,7 +43,7 @@ func Wellformed(h *History) []string {
 type Form struct {
 	complaints complaints
 	previous   *Op
-	last       map[Process]lastOp
+	last       map[Process]*lastOp
 	heard      map[*Watch]heardUntil
 }
 
@@ -61,7 +61,7 @@ type heardUntil struct {
 }
 
 // NewForm returns a form that has seen nothing.
-func NewForm() *Form { return &Form{last: map[Process]lastOp{}, heard: map[*Watch]heardUntil{}} }
+func NewForm() *Form { return &Form{last: map[Process]*lastOp{}, heard: map[*Watch]heardUntil{}} }
 
 // Add takes the next piece, and reports whether all is well so far.
 func (f *Form) Add(p *Piece) bool {
@@ -98,15 +98,18 @@ func (f *Form) op(op *Op) {
 	if op.Result.Outcome > Fail {
 		c.add("operation %d has an invalid outcome (%d)", op.ID, op.Result.Outcome)
 	}
-	switch prev, known := f.last[op.Process]; {
-	case !known:
+	prev := f.last[op.Process]
+	switch {
+	case prev == nil:
+		prev = &lastOp{}
+		f.last[op.Process] = prev
 	case prev.unknown:
 		c.add("operation %d is by process %d, which ended with the unknown outcome of operation %d", op.ID, op.Process, prev.id)
 	case op.Call < prev.returned:
 		c.add("operation %d overlaps operation %d of the same process %d: called at %v, before the other returned at %v", op.ID, prev.id, op.Process, op.Call, prev.returned)
 	}
 	ended := op.Result.Outcome == Unknown && !op.Result.Ambiguous() // the client may have taken the response at face value
-	f.previous, f.last[op.Process] = op, lastOp{op.ID, op.Return, ended}
+	f.previous, *prev = op, lastOp{op.ID, op.Return, ended}
 }
 
 // next takes the time of a watch's next response.

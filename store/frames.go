@@ -25,14 +25,14 @@ func readFrames(in io.ReaderAt, size int64, read lineReader, each func(history.R
 		return false, err
 	}
 	defer lines.Close()
-	cut, err := readLines(lines, read, each)
+	cut, err := readLines(padding.NewReader(lines), read, each)
 	if wrong := (*callerError)(nil); err != nil && !errors.As(err, &wrong) {
 		err = fmt.Errorf("damaged: %w", err)
 	}
 	return cut || whole < size || size == 0, err
 }
 
-// unpacking reads what is packed in frames.
+// unpacking reads what is packed in frames, with tildes in place of padding.
 type unpacking struct {
 	io.Reader
 	frames, tail *zstd.Decoder
@@ -55,7 +55,7 @@ func unpackFrames(in io.ReaderAt, from, whole, size int64, spare *sync.Pool) (_ 
 	if err != nil {
 		return nil, err
 	}
-	return &unpacking{padding.NewReader(io.MultiReader(frames, untilError{tail})), frames, tail, spare}, nil
+	return &unpacking{io.MultiReader(frames, untilError{tail}), frames, tail, spare}, nil
 }
 
 // Close must be called only once.

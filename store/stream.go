@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/padding"
 )
 
 // shortHistory is the size of the lines up to which a history is simply read whole. It takes about three times as much memory.
@@ -36,13 +37,20 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 		return h.Stream(), nil
 	}
 	show := r.Reading
-	s, err := r.notesFor(unpacked).OpenStream(ctx, func(offset int64) (io.ReadCloser, error) {
+	open := func(offset int64) (io.ReadCloser, error) {
 		lines, err := file.open(offset)
 		if err != nil || show == nil {
 			return lines, err
 		}
 		return &shownReader{ReadCloser: lines, show: show, read: offset, of: unpacked}, nil
-	}, file.failed)
+	}
+	var s *history.Stream
+	if notes := r.notesFor(unpacked); written == packed {
+		restore := history.Padding{Swap: padding.Swap, Inspect: padding.Inspect, Value: padding.Value}
+		s, err = notes.OpenPaddedStream(ctx, restore, open, file.failed)
+	} else {
+		s, err = notes.OpenStream(ctx, open, file.failed)
+	}
 	show = nil // later readings are those of the stream's users
 	if err != nil {
 		return nil, err
@@ -107,7 +115,7 @@ func unpackedLen(frame io.Reader) int64 {
 	return n
 }
 
-// open returns the lines from an offset on.
+// open returns the lines from an offset on. Packed ones still have tildes in place of padding.
 func (j *journalFile) open(offset int64) (io.ReadCloser, error) {
 	f, err := os.Open(j.path)
 	if err != nil {
