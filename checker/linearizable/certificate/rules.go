@@ -18,8 +18,9 @@ type Rules struct {
 type learned struct {
 	withPrev map[requestKind]bool // answers to such requests include what was replaced
 	prefixes []string             // of the keys that the store writes itself, for locks and elections
-	named    model.Keys           // that operations name, or delete in ranges; without single keys if there are too many
-	keys     int                  // how many single keys were named, as long as they were remembered
+	named    keySet               // the single keys that operations name
+	overflow bool                 // there were too many of them, so they are only counted up to there
+	deleted  model.Keys           // the ranges that operations delete
 	folders  map[string]bool      // of the named keys, and of the first keys of ranges that operations read
 }
 
@@ -31,7 +32,7 @@ type requestKind struct {
 
 // NewRules returns rules that have learned nothing yet.
 func NewRules(serializable bool) Rules {
-	return Rules{Serializable: serializable, learned: &learned{withPrev: map[requestKind]bool{}, named: model.NewKeys(), folders: map[string]bool{}}}
+	return Rules{Serializable: serializable, learned: &learned{withPrev: map[requestKind]bool{}, deleted: model.NewKeys(), folders: map[string]bool{}}}
 }
 
 // RulesOf learns from a whole history.
@@ -46,10 +47,18 @@ func RulesOf(h *history.History) Rules {
 // Learn learns from the next operations of a history. It returns the requests in them that name a key, or delete a range, for the first time.
 func (l *learned) Learn(ops []*history.Op) (news []history.Request) {
 	l.bound()
+	type naming struct { // a request is five times as large, which counts while the list grows
+		kind     history.Kind
+		key, end string
+	}
+	var found []naming
+	add := func(req *history.Request) { found = append(found, naming{req.Kind, req.Key, req.End}) }
 	for _, op := range ops {
-		l.learn(op, func(req *history.Request) {
-			news = append(news, history.Request{Kind: req.Kind, Key: req.Key, End: req.End})
-		})
+		l.learn(op, add)
+	}
+	news = slices.Grow(news, len(found))
+	for _, n := range found {
+		news = append(news, history.Request{Kind: n.kind, Key: n.key, End: n.end})
 	}
 	return news
 }
@@ -59,16 +68,18 @@ func (l *learned) learn(op *history.Op, news func(*history.Request)) {
 		l.folder(op.Request.Key)
 	}
 	l.asked(&op.Request, news)
-	l.answered(&op.Request, &op.Result)
+	if op.Request.Kind == history.Txn || len(op.Result.Prev) > 0 {
+		l.answered(&op.Request, &op.Result)
+	}
 }
 
-// namedLimit is the most keys whose names are carried from one piece of a history to the next. If there are more, other clients' keys
-// are no longer recognized.
-const namedLimit = 1 << 19
+// namedLimit is the most keys that are carried from one piece of a history to the next. They take 128 MiB. If there are more, the rest
+// isn't counted, and other clients' keys are no longer recognized.
+const namedLimit = 12_000_000
 
 func (l *learned) bound() {
-	if len(l.named.Single) > namedLimit {
-		l.named.Single = nil
+	if l.named.count > namedLimit {
+		l.named.slots, l.overflow = nil, true
 	}
 }
 
@@ -91,21 +102,27 @@ func (l *learned) asked(req *history.Request, news func(*history.Request)) {
 		}
 	}
 	eachNamed(req, func(req *history.Request) {
-		at := [2]string{req.Key, req.End}
-		switch {
-		case req.End == "" && l.named.Single == nil:
-			l.folder(req.Key)
-		case req.End == "" && !l.named.Single[req.Key]:
-			l.named.Single[req.Key] = true
-			l.keys++
-			l.folder(req.Key)
-		case req.End != "" && req.Kind == history.Delete && !l.named.Ranges[at]:
-			l.named.Ranges[at] = true
-		default:
-			return
+		if l.name(req) {
+			news(req)
 		}
-		news(req)
 	})
+}
+
+// name learns the key of a request, or the range that it deletes, and reports whether that is new.
+func (l *learned) name(req *history.Request) (isNew bool) {
+	if req.End != "" {
+		at := [2]string{req.Key, req.End}
+		isNew = req.Kind == history.Delete && !l.deleted.Ranges[at]
+		if isNew {
+			l.deleted.Ranges[at] = true
+		}
+		return isNew
+	}
+	isNew = l.overflow || l.named.add(req.Key)
+	if isNew {
+		l.folder(req.Key)
+	}
+	return isNew
 }
 
 // answered learns from an answer.
@@ -128,10 +145,12 @@ func (l *learned) Exempt(key string) bool {
 }
 
 // Outside reports whether no operation names the key, so that it is another client's.
-func (l *learned) Outside(key string) bool { return l.named.Single != nil && !l.named.Has(key) }
+func (l *learned) Outside(key string) bool {
+	return !l.overflow && !l.named.has(key) && !l.deleted.Has(key)
+}
 
 // Keys is how many keys operations name.
-func (l *learned) Keys() int { return l.keys }
+func (l *learned) Keys() int { return l.named.count }
 
 // Names reports whether operations may name keys, or read ranges, in one of some folders, such as "bank/". Otherwise, a check of such keys
 // has nothing to judge.
@@ -167,6 +186,10 @@ func Named(req *history.Request, do func(key string)) {
 
 // eachNamed calls each for every request on keys that the request is made of. A compare counts as a read.
 func eachNamed(req *history.Request, each func(*history.Request)) {
+	if single := req.Kind == history.Get || req.Kind == history.Put; single && len(req.If)+len(req.Then)+len(req.Else) == 0 {
+		each(req)
+		return
+	}
 	for sub := range model.Requests(req) {
 		switch sub.Kind {
 		case history.Get, history.Put, history.Append, history.CAS, history.Delete:
