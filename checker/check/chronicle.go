@@ -164,6 +164,9 @@ func (c *Chronicle) makeDue(heard []history.Delivery, news *discoveries) {
 
 // operation adds what an answer shows, and what it says was done.
 func (c *Chronicle) operation(op *history.Op) {
+	if showsNoRevision(op) {
+		return
+	}
 	by, rev := Source{Op: op, id: op.ID}, op.Result.Header.Revision
 	if op.Result.Outcome == history.OK && rev > 0 && op.Request.Kind != history.Get && certificate.Wrote(&op.Request, &op.Result) && c.Writers[rev] == nil {
 		c.Writers[rev] = op
@@ -189,6 +192,15 @@ func (c *Chronicle) operation(op *history.Op) {
 	if op.Request.Kind == history.Txn && deletes {
 		c.unsure = append(c.unsure, op)
 	}
+}
+
+// showsNoRevision is a quick test for the gets and puts of a store without revisions, which add nothing.
+func showsNoRevision(op *history.Op) bool {
+	res := &op.Result
+	if kind := op.Request.Kind; kind != history.Get && kind != history.Put || res.Outcome != history.OK {
+		return false
+	}
+	return res.Header.Revision == 0 && len(res.Prev) == 0 && (len(res.KVs) == 0 || len(res.KVs) == 1 && res.KVs[0].Mod == 0)
 }
 
 func (c *Chronicle) wipe(w wipe) {

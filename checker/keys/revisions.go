@@ -184,7 +184,7 @@ type milestone struct {
 // milestones adds those in answers and in events of watches to earlier ones. They are in the order of time, which is that of their revisions.
 func milestones(earlier []milestone, ops []*history.Op, heard []history.Delivery) []milestone {
 	first := model.ByRevision{}
-	seen := make([]milestone, 0, len(earlier)+len(ops))
+	seen := make([]milestone, 0, len(earlier))
 	show := func(x milestone) {
 		if i, known := first.At(x.rev); !known {
 			first.Set(x.rev, len(seen))

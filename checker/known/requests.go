@@ -63,6 +63,9 @@ func mayDivide(r *history.Request) bool {
 
 // replaces reports whether a transaction deletes all keys from some key on, and puts one of them.
 func replaces(r *history.Request) (does bool) {
+	if r.Kind == history.Get || r.Kind == history.Put {
+		return false
+	}
 	verdict.EachDelete(r, func(from, end string) {
 		if end == "\x00" {
 			verdict.EachPut(r, func(p verdict.Pair) { does = does || p.Key >= from })

@@ -231,6 +231,9 @@ func (t *tenancy) forget() {
 		}
 		return x == nil
 	})
+	if len(t.leases) == 0 {
+		return
+	}
 	for _, op := range t.w.Due {
 		if l := t.leases[op.Request.Lease]; op.Request.Kind == history.KeepAlive && l != nil {
 			for len(l.promises) > 1 && l.promises[0].until < needed {

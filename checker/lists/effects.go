@@ -18,6 +18,7 @@ type effects struct {
 	lists    []*history.Op  // the last one that was judged, and those that later calls may still overlap
 	calls    []*history.Op  // that may have taken effect since the first of those began
 	open     listable.Names // of earlier calls without an answer, which may still take effect
+	wrote    bool           // the load has sent a write that isn't a call, so open has all names
 	compared int
 }
 
@@ -37,8 +38,8 @@ func (l *lists) noteEffects(op *history.Op) {
 		if op.Result.Outcome == history.Unknown && len(op.Result.Keys) == 0 && l.History.Meta.FinalEnd == 0 { // the run may have ended before its result had its names
 			e.open = e.open.With(listable.All)
 		}
-	case !r.ReadOnly() && op.Stage == history.Load: // only calls say what they name
-		e.open = e.open.With(listable.All)
+	case !e.wrote && op.Stage == history.Load && !r.ReadOnly(): // only calls say what they name
+		e.open, e.wrote = e.open.With(listable.All), true
 	}
 }
 

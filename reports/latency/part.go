@@ -44,7 +44,7 @@ type part struct {
 	ops, inTime         int64
 	lastDue, lastReturn time.Duration // since the start
 	slips, queued       *Histogram
-	free                map[history.Process]time.Duration // when each client had its last answer
+	free                map[history.Process]*time.Duration // when each client had its last answer
 }
 
 // cell is where an operation belongs.
@@ -70,7 +70,7 @@ func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packe
 		meta: meta, windowed: w.From != 0 || w.To != 0, member: w.Member,
 		start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
 		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{},
-		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]time.Duration{},
+		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]*time.Duration{},
 	}
 	if p.member != "" { // the history doesn't say for which member they were meant
 		p.unsent = nil
@@ -137,14 +137,18 @@ func (p *part) pace(t timing, process history.Process) {
 		p.slips.Record(t.call - t.due)
 		return
 	}
-	if before, ok := p.free[process]; ok {
-		p.queued.Record(before - t.due)
-		p.slips.Record(t.call - max(t.due, before))
+	free := p.free[process]
+	if free != nil {
+		p.queued.Record(*free - t.due)
+		p.slips.Record(t.call - max(t.due, *free))
 	}
-	if t.outcome == history.Unknown {
+	switch {
+	case t.outcome == history.Unknown:
 		delete(p.free, process)
-	} else {
-		p.free[process] = t.ret
+	case free == nil:
+		p.free[process] = new(t.ret)
+	default:
+		*free = t.ret
 	}
 }
 
