@@ -14,11 +14,12 @@ import (
 // provenance checks the rule that holds at every consistency level: a value that a read returns was written to that key, by a write that
 // was called before the read returned, and that didn't definitely fail. It takes the reads that the check "linearizable" leaves out.
 //
-// A stale read may return a value of any age, but memory is bounded. So only recent writes are remembered, and the values that these don't
-// explain are looked up together, in another pass over the history.
+// A stale read may return a value of any age, but memory is bounded. So only recent writes and each key's last one before them are
+// remembered. The values that these don't explain are looked up together, in another pass over the history.
 type provenance struct {
 	findings *check.Findings
-	recent   [2]writeIndex // the current generation and the previous one; nil before the first weak read
+	recent   [2]writeIndex           // the current generation and the previous one; nil until weak reads come, or are expected
+	settled  map[uint64]settledWrite // by the hash of its key: the last write of the earlier generations
 	pending  map[version]sighting
 	size     int // values and list elements in pending
 	maxSize  int // at which they are looked up
@@ -28,6 +29,12 @@ type provenance struct {
 
 // writeIndex has the call time of the first write of each version.
 type writeIndex map[version]time.Duration
+
+// settledWrite is the hash of a value, and when its write was called.
+type settledWrite struct {
+	value uint64
+	call  time.Duration
+}
 
 // sighting is the read that first returned a value.
 type sighting struct {
@@ -44,7 +51,8 @@ const (
 )
 
 func newProvenance(w *check.Window, f *check.Findings) *provenance {
-	return &provenance{findings: f, pending: map[version]sighting{}, maxSize: int(w.Limits.OrDefaults().MemoryBytes / memoryPerPending)}
+	return &provenance{findings: f, settled: map[uint64]settledWrite{}, pending: map[version]sighting{},
+		maxSize: int(w.Limits.OrDefaults().MemoryBytes / memoryPerPending)}
 }
 
 // weak reports whether the operation has a response that needn't be linearizable.
@@ -54,11 +62,17 @@ func (p *provenance) weak(op *history.Op) bool {
 	return answered && m.Judge != "linearizable" && (m.Lossy || op.Request.Local())
 }
 
+// expectsWeak reports whether the load's reads will be weak. Remembering the preload's writes then saves another pass.
+func (p *provenance) expectsWeak() bool {
+	m := &p.findings.History.Meta
+	return m.Judge != "linearizable" && (m.Lossy || m.Consistency == "s")
+}
+
 func (p *provenance) step(ctx context.Context, w *check.Window) {
 	switch {
 	case p.recent[0] != nil:
 		p.remember(w, w.Arrived)
-	case slices.ContainsFunc(w.Due, p.weak):
+	case p.expectsWeak() || slices.ContainsFunc(w.Due, p.weak):
 		p.remember(w, w.Recent())
 	default:
 		return
@@ -78,6 +92,7 @@ func (p *provenance) step(ctx context.Context, w *check.Window) {
 
 func (p *provenance) remember(w *check.Window, ops []*history.Op) {
 	if p.recent[0] == nil || len(p.recent[0]) > generationPieces*w.Stream.PieceSize() {
+		p.settle(p.recent[1])
 		p.recent = [2]writeIndex{{}, p.recent[0]}
 	}
 	for _, op := range ops {
@@ -89,7 +104,23 @@ func (p *provenance) remember(w *check.Window, ops []*history.Op) {
 	}
 }
 
-// read keeps those values of a response that recent writes don't explain.
+// settle keeps each key's last write of a generation. Without it, most values of keys that are rarely written would become pending.
+func (p *provenance) settle(writes writeIndex) {
+	for v, call := range writes {
+		last, known := p.settled[v.key]
+		if known && call >= last.call || !known && len(p.settled) < p.maxSize {
+			p.settled[v.key] = settledWrite{v.value, call}
+		}
+	}
+}
+
+// isSettled reports whether a version is its key's last write among the earlier generations, and was called by some time.
+func (p *provenance) isSettled(v version, by time.Duration) bool {
+	last, known := p.settled[v.key]
+	return known && last.value == v.value && last.call <= by
+}
+
+// read keeps those values of a response that the remembered writes don't explain.
 func (p *provenance) read(w *check.Window, op *history.Op) {
 	judged := false
 	for kv := range valuesRead(op) {
@@ -102,7 +133,7 @@ func (p *provenance) read(w *check.Window, op *history.Op) {
 			s.elements = append(s.elements, hashOfElement(element))
 		}
 		switch first, known := p.pending[v]; {
-		case s.explained(v, p.recent[:]...):
+		case p.isSettled(v, s.returned), s.explained(v, p.recent[:]...):
 		case !known:
 			p.pending[v] = s
 			p.size += 1 + len(s.elements)
