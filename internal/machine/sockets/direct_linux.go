@@ -22,7 +22,8 @@ func Direct(conn net.Conn) net.Conn {
 	if err != nil {
 		return conn
 	}
-	return &direct{Conn: conn, reads: newTransfer("read", syscall.SYS_READ, raw.Read), writes: newTransfer("write", syscall.SYS_WRITE, raw.Write)}
+	reads, writes := newTransfer("read", syscall.SYS_READ, raw.Read), newTransfer("write", syscall.SYS_WRITE, raw.Write)
+	return &direct{Conn: conn, raw: raw, reads: reads, writes: writes}
 }
 
 // Quiet reports whether an idle TCP connection is still open, and has nothing to read. If not, it may have consumed a byte.
@@ -31,15 +32,25 @@ func Quiet(conn net.Conn) bool {
 	if !isTCP {
 		return false
 	}
+	if d.lockstep.justEmptied() {
+		d.lockstep.quiet = true
+		return true
+	}
 	t := d.reads
 	t.data = d.probe[:]
-	return t.await(t.attemptOnce) == nil && t.errno == syscall.EAGAIN
+	quiet := t.await(t.attemptOnce) == nil && t.errno == syscall.EAGAIN
+	if d.lockstep != nil {
+		d.lockstep.quiet = quiet
+	}
+	return quiet
 }
 
 type direct struct {
 	net.Conn
+	raw           syscall.RawConn
 	reads, writes *transfer
-	probe         [1]byte // the buffer of Quiet
+	probe         [1]byte   // the buffer of Quiet
+	lockstep      *lockstep // nil unless Lockstep has set it
 }
 
 func (d *direct) Read(p []byte) (int, error) {
@@ -54,6 +65,9 @@ func (d *direct) Read(p []byte) (int, error) {
 }
 
 func (d *direct) Write(p []byte) (written int, err error) {
+	if d.lockstep != nil {
+		d.lockstep.expectResponse()
+	}
 	for written < len(p) && err == nil {
 		var n int
 		n, err = d.writes.some(p[written:])
@@ -98,7 +112,9 @@ func (t *transfer) some(data []byte) (int, error) {
 	case err != nil:
 		return 0, err
 	case t.errno != 0:
-		return 0, os.NewSyscallError(t.name, t.errno)
+		return 0, t.failure()
 	}
 	return int(t.n), nil
 }
+
+func (t *transfer) failure() error { return os.NewSyscallError(t.name, t.errno) }
