@@ -55,6 +55,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	values := survey.TraceValues(&plan, rec)
 
 	budget := quota.NewBudget(&plan)
+	budget.Connections.Undisturbed = live.Undisturbed(&plan)
 	defer budget.Connections.Close()
 
 	launched := cfg.waits().For("the members to start")

@@ -93,8 +93,17 @@ func New(c *cluster.Cluster, plan plans.Plan, rec *history.Recorder, log *slog.L
 		Meter: new(footprint.Meter), Stormy: plan.Schedule.HasStorm(),
 	}
 	r.Limiter = r.newLimiter()
-	r.Connections = &connpool.Pool{UnderFaults: len(plan.Schedule) > 0 || len(r.Choices.Program) > 0}
+	r.Connections = &connpool.Pool{UnderFaults: underFaults(&plan), Undisturbed: Undisturbed(&plan)}
 	return r
+}
+
+// Undisturbed reports whether a run has neither faults nor simulated sockets; see connpool.Pool.
+func Undisturbed(plan *plans.Plan) bool {
+	return !underFaults(plan) && !plans.ChoicesOf(plan).Simulated
+}
+
+func underFaults(plan *plans.Plan) bool {
+	return len(plan.Schedule) > 0 || len(plans.ChoicesOf(plan).Program) > 0
 }
 
 // Begin sets the times of the load.

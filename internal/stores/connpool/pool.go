@@ -33,6 +33,9 @@ type Pool struct {
 	// UnderFaults says that members are broken on purpose. A fault can look like a refusal, so a learned limit only lasts while it is
 	// needed, and only the load waits for it.
 	UnderFaults bool
+	// Undisturbed says that the sockets are real, and that no member is expected to die. Clients then check less often whether a busy
+	// connection is still open.
+	Undisturbed bool
 	// KeepsAbandoned says that a connection stays open after its request has timed out, until the response arrives; see Slot.Abandon.
 	KeepsAbandoned bool
 

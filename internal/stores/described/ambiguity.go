@@ -23,7 +23,7 @@ func (x *exchange) ambiguousResult(known *familiar) history.Result {
 	if x.aborted() {
 		both.Outcome = "aborted"
 	}
-	op := history.Op{Request: *x.request, Result: history.Result{By: x.answer.By, Said: &history.Said{Answer: x.quote(), Ambiguous: both}}}
+	op := history.Op{Request: x.request, Result: history.Result{By: x.answer.By, Said: &history.Said{Answer: x.quote(), Ambiguous: both}}}
 	if r.resemblance == likelyServed {
 		op.Assume(history.OK)
 	} else {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
 	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
@@ -108,7 +109,9 @@ func (all *Clients) transport(protocol string, node history.NodeID, way cluster.
 		speak = all.speakMaelstrom(node)
 	}
 	pool := cmp.Or(all.Pool, &all.ownPool)
-	return newConnections(pool.Client(node, protocol+"://"+way.Endpoint, sendsLoad), d, speak), nil
+	pooled := pool.Client(node, protocol+"://"+way.Endpoint, sendsLoad)
+	budget.Process.Register(pooled)
+	return &connections{pooled: pooled, dialer: d, speak: speak, undisturbed: pool.Undisturbed}, nil
 }
 
 type client struct {
@@ -139,8 +142,9 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	if r.Kind == history.Append {
 		r.Value = strings.TrimSuffix(r.Value, " ")
 	}
-	x := &exchange{client: c, form: f, request: &r, key: c.keyFor(&r), room: Room{clients: c.Clients}, referenced: listName(f.name) == Init}
-	defer x.room.release()
+	x := c.newExchange(f, &r)
+	defer x.recycle()
+	x.referenced = f.isInit
 	if f.uses(Read) {
 		if result, proceed := x.readVersion(ctx); !proceed {
 			return result
@@ -152,8 +156,9 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 
 // prerequisite returns an exchange whose response another request needs. It has numbers of its own, or the store would drop that one as a duplicate.
 func (c *client) prerequisite(call string, r history.Request) *exchange {
-	f := c.forms[call]
-	return &exchange{client: c, form: f, request: &r, key: c.keyFor(&r), operation: c.newOperation(f), room: Room{clients: c.Clients}, referenced: true}
+	x := c.newExchange(c.forms[call], &r)
+	x.operation, x.referenced = c.newOperation(x.form), true
+	return x
 }
 
 // plain reports whether a request needs nothing but a key and values that any answer can carry.

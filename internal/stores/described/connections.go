@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/internal/machine/sockets"
 	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
 	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
@@ -17,14 +18,10 @@ import (
 // connections is the Transport of protocols that have one request at a time on a connection. Unlike http.Transport, it never sends a
 // write again that may have arrived.
 type connections struct {
-	pooled *connpool.Client
-	dialer dialer.Dialer
-	speak  func(*connection) exchanger
-}
-
-func newConnections(pooled *connpool.Client, d dialer.Dialer, speak func(*connection) exchanger) *connections {
-	budget.Process.Register(pooled)
-	return &connections{pooled: pooled, dialer: d, speak: speak}
+	pooled      *connpool.Client
+	dialer      dialer.Dialer
+	speak       func(*connection) exchanger
+	undisturbed bool // see connpool.Pool
 }
 
 // exchanger sends a request on its connection, and reads the answer.
@@ -36,10 +33,16 @@ const maxRefusals = 8
 // overLimit is connpool.ErrLimit for a request that has certainly had no effect.
 const overLimit NotSent = history.ConnectionLimit
 
+// errStale says that a member had reset a connection before it took the first byte of a request.
+var errStale = errors.New("the connection was reset while it was idle")
+
 // Exchange implements Transport.
 func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error) {
 	for refusals := 0; ; refusals++ {
 		answer, err := all.attempt(ctx, r)
+		for errors.Is(err, errStale) { // each time, there is one old connection less
+			answer, err = all.attempt(ctx, r)
+		}
 		repeatable := errors.Is(err, overLimit) || errors.Is(err, connpool.ErrLimit) && r.readOnly
 		if !repeatable || refusals == maxRefusals || ctx.Err() != nil {
 			answer.refusals = refusals
@@ -57,17 +60,23 @@ func (all *connections) attempt(ctx context.Context, r Request) (Answer, error) 
 	if err != nil {
 		return Answer{}, err
 	}
-	stop := context.AfterFunc(ctx, func() { c.SetDeadline(time.Unix(1, 0)) })
-	c.limit.room, c.heard = r.Room, false
+	c.interrupter.begin(ctx)
+	c.limit.room, c.heard, c.sent = r.Room, false, false
 	answer, err := c.exchange(r)
-	interrupted, isNew := !stop(), !c.used
+	interrupted, isNew := c.interrupter.end(), !c.used
 	c.used = true
 	if c.limit.full {
 		err = errLongAnswer
 	}
-	if rejection := dialer.Rejection(err); rejection != nil && isNew {
+	if isNew {
+		if rejection := dialer.Rejection(err); rejection != nil {
+			slot.Discard()
+			return answer, NotSent(rejection.Error())
+		}
+	}
+	if untouched := c.truncated && !c.sent; untouched && c.lockstep && !interrupted {
 		slot.Discard()
-		return answer, NotSent(rejection.Error())
+		return Answer{}, errStale
 	}
 	silent := c.failed && !c.heard
 	switch {
@@ -93,6 +102,10 @@ func (all *connections) attempt(ctx context.Context, r Request) (Answer, error) 
 func (all *connections) connect(ctx context.Context, slot *connpool.Slot) (*connection, error) {
 	if c, ok := slot.Conn.(*connection); ok {
 		if c.Reusable() { // a write on a connection that the member has closed would have an unknown outcome
+			if all.undisturbed && !c.reused { // not earlier, because some members close each connection after one response
+				c.lockstep = sockets.Lockstep(c.Conn)
+			}
+			c.reused = true
 			return c, nil
 		}
 		c.Close()
@@ -112,8 +125,8 @@ func (all *connections) connect(ctx context.Context, slot *connpool.Slot) (*conn
 		return nil, why
 	}
 	c := &connection{Conn: conn}
-	c.limit.from = c
-	c.in = bufio.NewReader(&c.limit)
+	c.limit.from, c.interrupter.conn = c, conn
+	c.in, c.out = bufio.NewReader(&c.limit), bufio.NewWriter(c)
 	c.exchange = all.speak(c)
 	slot.Conn = c
 	return c, nil
@@ -147,12 +160,18 @@ func (all *connections) Close() error {
 // connection implements connpool.Conn.
 type connection struct {
 	net.Conn
-	in       *bufio.Reader
-	limit    limitedReader // below in
-	exchange exchanger
+	in          *bufio.Reader
+	limit       limitedReader // below in
+	out         *bufio.Writer
+	exchange    exchanger
+	interrupter interrupter
 
 	used      bool // it has carried a request
+	reused    bool // it was still open after that
+	lockstep  bool // see sockets.Lockstep
 	last      bool // it takes no further request
+	flushing  bool // the current write ends a request
+	sent      bool // some of the current request has left
 	heard     bool // some of the current response has arrived
 	failed    bool // a read or a write has failed
 	truncated bool // a write has failed
@@ -164,8 +183,21 @@ func (c *connection) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (c *connection) Write(p []byte) (int, error) {
-	n, err := c.Conn.Write(p)
+// flush sends the rest of a request.
+func (c *connection) flush() error {
+	c.flushing = true
+	err := c.out.Flush()
+	c.flushing = false
+	return err
+}
+
+func (c *connection) Write(p []byte) (n int, err error) {
+	if c.flushing {
+		n, err = sockets.WriteRequest(c.Conn, p)
+	} else {
+		n, err = c.Conn.Write(p)
+	}
+	c.sent = c.sent || n > 0
 	c.heard = false // a login may have preceded the request
 	if err != nil {
 		c.failed, c.truncated = true, true
@@ -177,6 +209,7 @@ func (c *connection) Reusable() bool { return c.in.Buffered() == 0 && dialer.Reu
 
 // Close doesn't wait for a member that has stopped reading, as closing a TLS connection could.
 func (c *connection) Close() error {
+	c.interrupter.close()
 	if c.failed || c.last {
 		return dialer.Socket(c.Conn).Close()
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
@@ -13,7 +14,7 @@ import (
 type exchange struct {
 	client    *client
 	form      *form
-	request   *history.Request
+	request   history.Request
 	key       string // as the store gets it
 	operation leaders.Operation
 	room      Room
@@ -25,9 +26,27 @@ type exchange struct {
 
 	earlier    []history.Attempt
 	sent       Request
+	words      [3]string // room for those of sent
 	answer     Answer
 	reading    reading
 	uncaptured error // see Trace
+}
+
+// spareExchanges saves the largest allocation of a request.
+var spareExchanges = sync.Pool{New: func() any { return new(exchange) }}
+
+func (c *client) newExchange(f *form, r *history.Request) *exchange {
+	x := spareExchanges.Get().(*exchange)
+	x.client, x.form, x.key, x.room.clients = c, f, c.keyFor(r), c.Clients
+	x.request = *r
+	return x
+}
+
+// recycle ends an exchange, which must not be used afterwards.
+func (x *exchange) recycle() {
+	x.room.release()
+	*x = exchange{}
+	spareExchanges.Put(x)
 }
 
 // carryOut only sends the request again if the store has rejected its token, and so hasn't served it.
@@ -36,6 +55,9 @@ func (x *exchange) carryOut(ctx context.Context) history.Result {
 	if x.reading.field == expiredField {
 		x.earlier = append(x.earlier, history.Attempt{Node: x.client.node, Error: result.Error, Rule: x.rule()})
 		result = x.attempt(ctx)
+	}
+	if len(x.earlier) == 0 {
+		return result
 	}
 	return leaders.WithAttempts(result, x.earlier)
 }
@@ -61,7 +83,7 @@ func (x *exchange) attempt(ctx context.Context) history.Result {
 	if x.request.Value != "" {
 		c.sent.add(x.key, x.request.Value, known != nil && known.openEnded || c.hasSecrets)
 	}
-	x.sent = x.form.fill(x.operand)
+	x.sent = x.form.fillInto(x.words[:0], x.operand)
 	x.sent.Room, x.sent.wantsHeaders, x.sent.readOnly = &x.room, x.referenced, x.form.reads()
 	if err := x.send(ctx, known); err != nil {
 		why, _ := errors.AsType[NotSent](err)
@@ -76,7 +98,7 @@ func (x *exchange) attempt(ctx context.Context) history.Result {
 	if known != nil {
 		x.confirm(ctx, known)
 	}
-	if listName(x.form.name) == Init && x.reading.meaning == Success {
+	if x.form.isInit && x.reading.meaning == Success {
 		x.uncaptured = c.keepInitial(x.form.name, &x.answer)
 	}
 	x.trace(ctx)
@@ -215,7 +237,7 @@ func (x *exchange) valueRead(known *familiar) string {
 
 // quote returns the answer without what was asked or read, because results count equal errors together.
 func (x *exchange) quote() string {
-	a, r, read := &x.answer, x.request, x.reading.raw
+	a, r, read := &x.answer, &x.request, x.reading.raw
 	if x.reading.resemblance >= unclear { // it may not be a value
 		read = ""
 	} else if x.bodyIsValue() {

@@ -76,3 +76,32 @@ func FuzzParseJSON(f *testing.F) {
 		}
 	})
 }
+
+// The fast path either reads a reply as readReply does, or consumes nothing.
+func FuzzSimpleReplies(f *testing.F) {
+	replies := map[string]bool{
+		"+OK\r\n": true, "$-1\r\n": true, "$0\r\n\r\n": true, "$4\r\na\r\nb\r\n": true, "$1\r\nv\r\n+OK\r\n": true,
+		"+OK": false, "+QUEUED\r\n": false, "$-2\r\n": false, "$2\r\nv\r\n": false, "$1\r\nvv\r\n": false, "$1\r\nv\r": false,
+		"$9223372036854775807\r\n": false, "\r\n": false, ":1\r\n": false, "-ERR no\r\n": false,
+	}
+	for wire := range replies {
+		f.Add(wire)
+	}
+	f.Fuzz(func(t *testing.T, wire string) {
+		in, again := bufio.NewReader(strings.NewReader(wire)), bufio.NewReader(strings.NewReader(wire))
+		in.Peek(1)
+		got, simple := readSimpleReply(in)
+		if want, listed := replies[wire]; listed && simple != want {
+			t.Fatalf("%q: simple is %v", wire, simple)
+		}
+		if simple {
+			if want, err := readAnyReply(again); err != nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("%q: got %+v; want %+v, %v", wire, got, want, err)
+			}
+		}
+		left, _ := io.ReadAll(in)
+		if want, _ := io.ReadAll(again); string(left) != string(want) {
+			t.Errorf("%q: %q is left, want %q", wire, left, want)
+		}
+	})
+}

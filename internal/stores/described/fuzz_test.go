@@ -70,7 +70,7 @@ type scripted struct {
 }
 
 func (s *scripted) Exchange(_ context.Context, r Request) (Answer, error) {
-	return s.speak(&connection{Conn: s, in: bufio.NewReader(strings.NewReader(s.sends))})(r)
+	return s.speak(&connection{Conn: s, in: bufio.NewReader(strings.NewReader(s.sends)), out: bufio.NewWriter(s)})(r)
 }
 
 func (*scripted) Write(p []byte) (int, error) { return len(p), nil }

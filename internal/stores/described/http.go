@@ -21,12 +21,12 @@ import (
 
 func speakHTTP(node history.NodeID, way cluster.Way) func(*connection) exchanger {
 	return func(c *connection) exchanger {
-		out, request := bufio.NewWriter(c), &http.Request{}
+		request := &http.Request{}
 		return func(r Request) (Answer, error) {
-			if err := writeRequest(out, way.Endpoint, r); err != nil {
+			if err := writeRequest(c.out, way.Endpoint, r); err != nil {
 				return Answer{}, err
 			}
-			unwritten := out.Flush() // a server may refuse a large request without reading it, so there can be an answer after an error
+			unwritten := c.flush() // a server may refuse a large request without reading it, so there can be an answer after an error
 			if _, err := c.in.Peek(1); errors.Is(err, io.EOF) {
 				return Answer{}, io.ErrUnexpectedEOF
 			} else if err != nil {
@@ -114,7 +114,13 @@ func writeRequest(out *bufio.Writer, endpoint string, r Request) error {
 // ownHeaders are those that writeRequest takes care of.
 var ownHeaders = []string{"host", "user-agent", "accept-encoding", "content-length", "transfer-encoding"}
 
-func needsEscape(c rune) bool { return c <= ' ' || c > '~' || strings.ContainsRune("\"#<>\\^`{|}", c) }
+func needsEscape(c rune) bool {
+	switch c {
+	case '"', '#', '<', '>', '\\', '^', '`', '{', '|', '}':
+		return true
+	}
+	return c <= ' ' || c > '~'
+}
 
 // writeAll leaves an error to the next Flush.
 func writeAll(out *bufio.Writer, texts ...string) {

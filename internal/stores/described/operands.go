@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
-	"fmt"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,7 +14,7 @@ import (
 
 // operand returns the value of a placeholder.
 func (x *exchange) operand(name string) (text string) {
-	c, r := x.client, x.request
+	c, r := x.client, &x.request
 	switch name {
 	case "key":
 		text = x.key
@@ -68,12 +67,13 @@ func (c *client) keyFor(r *history.Request) string {
 
 // PlainKey writes each byte of a key that isn't a digit or one of the letters a to y as z and its code: a/b becomes az2fb.
 func PlainKey(key string) string {
-	var plain []byte
+	const digits = "0123456789abcdef"
+	plain := make([]byte, 0, 64)
 	for _, c := range []byte(key) {
 		if c >= 'a' && c < 'z' || c >= '0' && c <= '9' {
 			plain = append(plain, c)
 		} else {
-			plain = fmt.Appendf(plain, "z%02x", c)
+			plain = append(plain, 'z', digits[c>>4], digits[c&15])
 		}
 	}
 	return string(plain)

@@ -65,7 +65,7 @@ func speakRedisAfter(login Request, origin string) func(*connection) exchanger {
 }
 
 func speakRedis(c *connection) exchanger {
-	out := bufio.NewWriter(c)
+	out := c.out
 	return func(r Request) (Answer, error) {
 		if r.asking {
 			writeAll(out, "*1\r\n$6\r\nASKING\r\n")
@@ -74,24 +74,36 @@ func speakRedis(c *connection) exchanger {
 		for _, word := range r.Words {
 			writeAll(out, "$", strconv.Itoa(len(word)), "\r\n", word, "\r\n")
 		}
-		if err := out.Flush(); err != nil {
+		if err := c.flush(); err != nil {
 			return Answer{}, err
 		}
-		reply, err := readReply(c.in, 0, new(Items))
-		if r.asking && err == nil {
-			reply, err = readReply(c.in, 0, new(Items))
+		if r.asking {
+			if _, err := readReply(c.in, 0, new(Items)); err != nil {
+				return Answer{}, err
+			}
 		}
-		if err != nil {
+		if _, err := c.in.Peek(1); err != nil {
 			return Answer{}, err
 		}
-		if said, failed := reply.(map[string]any); failed {
-			return redisError(textOf(said["error"])), nil
+		if answer, simple := readSimpleReply(c.in); simple {
+			return answer, nil
 		}
-		if reply == nil {
-			return Answer{Status: "nil", Meaning: Absent}, nil
-		}
-		return Answer{Status: "OK", Body: textOf(reply), Meaning: Success}, nil
+		return readAnyReply(c.in)
 	}
+}
+
+func readAnyReply(in *bufio.Reader) (Answer, error) {
+	reply, err := readReply(in, 0, new(Items))
+	if err != nil {
+		return Answer{}, err
+	}
+	if said, failed := reply.(map[string]any); failed {
+		return redisError(textOf(said["error"])), nil
+	}
+	if reply == nil {
+		return Answer{Status: "nil", Meaning: Absent}, nil
+	}
+	return Answer{Status: "OK", Body: textOf(reply), Meaning: Success}, nil
 }
 
 // deepestReply limits how deeply the lists of a reply are nested.

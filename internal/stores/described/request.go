@@ -33,6 +33,7 @@ type form struct {
 	name       string
 	text       string // the template, as the target file has it
 	protocol   string
+	isInit     bool        // it is Init, or a step of it
 	sessions   bool        // it sends {client} or {sequence}
 	needsEnv   bool        // see API.needsEnv
 	references []reference // to earlier responses
@@ -62,7 +63,7 @@ func (a *API) formOf(name, level string) (*form, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.references = referencesIn(f.placeholders())
+	f.references, f.isInit = referencesIn(f.placeholders()), listName(name) == Init
 	return f, nil
 }
 
@@ -178,10 +179,13 @@ func (f *form) placeholders() (names []string) {
 	return names
 }
 
-func (f *form) fill(value func(name string) string) Request {
-	r := Request{Words: make([]string, len(f.words)), Body: f.body.fill(value)}
-	for i, word := range f.words {
-		r.Words[i] = word.fill(value)
+func (f *form) fill(value func(name string) string) Request { return f.fillInto(nil, value) }
+
+// fillInto appends the request's words to a list.
+func (f *form) fillInto(words []string, value func(name string) string) Request {
+	r := Request{Words: words, Body: f.body.fill(value)}
+	for i := range f.words {
+		r.Words = append(r.Words, f.words[i].fill(value))
 	}
 	if len(f.headers) > 0 {
 		r.Headers = make(map[string]string, len(f.headers))
@@ -219,26 +223,34 @@ func parseTemplate(text string, escape func(string) string) template {
 }
 
 func (t template) fill(value func(name string) string) string {
-	if len(t.holes) == 0 {
+	switch len(t.holes) {
+	case 0:
 		return t.rest
+	case 1: // this copies nothing if the placeholder stands alone
+		h := &t.holes[0]
+		return h.before + t.encode(value(h.name), h.encoding) + t.rest
 	}
 	var b strings.Builder
 	for _, h := range t.holes {
-		text := value(h.name)
-		switch h.encoding {
-		case "hex":
-			text = hex.EncodeToString([]byte(text))
-		case "base64":
-			text = base64.StdEncoding.EncodeToString([]byte(text))
-		}
-		if t.escape != nil {
-			text = t.escape(text)
-		}
 		b.WriteString(h.before)
-		b.WriteString(text)
+		b.WriteString(t.encode(value(h.name), h.encoding))
 	}
 	b.WriteString(t.rest)
 	return b.String()
+}
+
+// encode returns a placeholder's value as it is sent.
+func (t template) encode(text, encoding string) string {
+	switch encoding {
+	case "hex":
+		text = hex.EncodeToString([]byte(text))
+	case "base64":
+		text = base64.StdEncoding.EncodeToString([]byte(text))
+	}
+	if t.escape != nil {
+		return t.escape(text)
+	}
+	return text
 }
 
 // escapeURL is right for a part of a path, of a query, and of a form.
