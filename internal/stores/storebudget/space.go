@@ -1,6 +1,7 @@
 package storebudget
 
 import (
+	"hash/maphash"
 	"slices"
 	"strings"
 	"sync"
@@ -48,12 +49,12 @@ type space struct {
 	full      atomic.Pointer[string] // the first sign of a full store
 
 	mu    sync.Mutex
-	sizes map[string]int64 // the cost of each key's largest value, if the storage is InMemory
+	sizes map[uint64]int64 // the cost of each key's largest value, by the key's hash, if the storage is InMemory
 }
 
 // LimitSpace has the budget count writes to a number of keys, and permit none until SetRoom is called. stop ends the load.
 func (b *Budget) LimitSpace(storage Storage, keys int, stop func()) {
-	b.space.storage, b.space.stop, b.space.sizes = storage, stop, map[string]int64{}
+	b.space.storage, b.space.stop, b.space.sizes = storage, stop, map[uint64]int64{}
 	b.space.newKeys.Store(int64(keys))
 }
 
@@ -90,15 +91,18 @@ func (b *Budget) Admit(req *history.Request) bool {
 	return false
 }
 
+var keySeed = maphash.MakeSeed()
+
 // addedCost notes a record, and returns by how much it makes the store grow.
 func (s *space) addedCost(key string, bytes int) int64 {
 	cost := s.storage.Cost(bytes)
 	switch s.storage {
 	case InMemory:
+		hash := maphash.String(keySeed, key)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		cost = max(0, cost-s.sizes[key])
-		s.sizes[key] += cost
+		cost = max(0, cost-s.sizes[hash])
+		s.sizes[hash] += cost
 	case Revisions:
 		if left := s.newKeys.Add(-1); left >= 0 {
 			cost += s.storage.Cost(len(key)) // of the tombstone that the cleanup writes

@@ -3,6 +3,7 @@ package existing
 import (
 	"context"
 	"errors"
+	"hash/maphash"
 	"os"
 	"path/filepath"
 	"strings"
@@ -30,14 +31,23 @@ type journal struct {
 	dirty   atomic.Bool  // some write may have taken effect
 
 	mu       sync.Mutex
-	known    map[string]bool
-	doubtful map[string]bool // keys with a write that may take effect after it has returned
-	refusal  error           // why no more writes are allowed
+	known    map[keyHash]struct{} // nil once it is sealed
+	doubtful map[string]bool      // keys with a write that may take effect after it has returned
+	refusal  error                // why no more writes are allowed
+}
+
+// keyHash takes a quarter of the memory of a key with its prefix. A collision would leave a key in the store, so it has 128 bits.
+type keyHash [2]uint64
+
+var keySeeds = [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}
+
+func hashOf(key string) keyHash {
+	return keyHash{maphash.String(keySeeds[0], key), maphash.String(keySeeds[1], key)}
 }
 
 func createJournal(dir string) (*journal, error) {
 	file, err := os.Create(filepath.Join(dir, journalFile))
-	return &journal{file: file, known: map[string]bool{}, doubtful: map[string]bool{}}, err
+	return &journal{file: file, known: map[keyHash]struct{}{}, doubtful: map[string]bool{}}, err
 }
 
 // readJournal returns the recorded keys that begin with a prefix.
@@ -53,18 +63,23 @@ func readJournal(dir, prefix string) (keys []string, err error) {
 }
 
 // track implements cluster.Data.Track.
-func (j *journal) track(c cluster.Client) cluster.Client { return journaled{c, j} }
+func (j *journal) track(c cluster.Client) cluster.Client { return &journaled{c, j} }
 
 type journaled struct {
 	cluster.Client
 	journal *journal
 }
 
-// Do only sends a write if its keys are on record.
-func (c journaled) Do(ctx context.Context, r history.Request) history.Result {
+// Do implements cluster.Client.
+func (c *journaled) Do(ctx context.Context, r history.Request) history.Result {
 	if r.ReadOnly() || r.Kind == history.Delete {
 		return c.Client.Do(ctx, r)
 	}
+	return c.write(ctx, r)
+}
+
+// write only sends a request if its keys are on record.
+func (c *journaled) write(ctx context.Context, r history.Request) history.Result {
 	c.journal.pending.Add(1)
 	defer c.journal.pending.Add(-1)
 	if err := c.journal.record(&r); err != nil {
@@ -89,8 +104,9 @@ func (j *journal) record(r *history.Request) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	verdict.EachPut(r, func(put verdict.Pair) {
-		if j.refusal == nil && !j.known[put.Key] {
-			j.known[put.Key] = true
+		hash := hashOf(put.Key)
+		if _, known := j.known[hash]; j.refusal == nil && !known {
+			j.known[hash] = struct{}{}
 			_, j.refusal = j.file.WriteString(put.Key + "\n")
 		}
 	})
@@ -100,7 +116,7 @@ func (j *journal) record(r *history.Request) error {
 // seal refuses further writes, and waits for those in flight. After a second Ctrl-C, the load may still be running.
 func (j *journal) seal(ctx context.Context) error {
 	j.mu.Lock()
-	j.refusal = errors.New("the cleanup has started")
+	j.refusal, j.known = errors.New("the cleanup has started"), nil
 	j.mu.Unlock()
 	for j.pending.Load() > 0 {
 		if err := sleep.For(ctx, 10*time.Millisecond); err != nil {
