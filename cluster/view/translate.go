@@ -72,6 +72,12 @@ func (v View) toStore() direction { return direction{v.storedSpan, v.stored} }
 
 // request returns a translated copy, which shares nothing that differs.
 func (d direction) request(r history.Request) history.Request {
+	d.translate(&r)
+	return r
+}
+
+// translate changes a request, but nothing that it points to.
+func (d direction) translate(r *history.Request) {
 	r.Key, r.End = d.span(r.Key, r.End)
 	r.Revision = d.revision(r.Revision)
 	r.If, r.Then, r.Else = slices.Clone(r.If), slices.Clone(r.Then), slices.Clone(r.Else)
@@ -83,7 +89,7 @@ func (d direction) request(r history.Request) history.Request {
 	}
 	for _, side := range [][]history.Request{r.Then, r.Else} {
 		for i := range side {
-			side[i] = d.request(side[i])
+			d.translate(&side[i])
 		}
 	}
 	r.Leader = d.leader(r.Leader)
@@ -94,7 +100,6 @@ func (d direction) request(r history.Request) history.Request {
 		}
 		r.Options = &o
 	}
-	return r
 }
 
 func (d direction) leader(l *history.LeaderKey) *history.LeaderKey {
@@ -109,7 +114,10 @@ func (d direction) leader(l *history.LeaderKey) *history.LeaderKey {
 // result translates the answer to a request of the history, in place. Answers in a transaction have no request.
 func (v View) result(r *history.Request, res *history.Result) {
 	res.Header.Revision = v.shown(res.Header.Revision)
-	res.Key, res.Leader = v.shownKey(res.Key), direction{v.shownSpan, v.shown}.leader(res.Leader)
+	res.Key = v.shownKey(res.Key)
+	if res.Leader != nil {
+		res.Leader = direction{v.shownSpan, v.shown}.leader(res.Leader)
+	}
 	for _, pairs := range [][]history.KV{res.KVs, res.Prev} {
 		for i := range pairs {
 			v.pair(&pairs[i])

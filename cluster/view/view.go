@@ -80,17 +80,22 @@ func (v View) Dial(dial dialler) dialler {
 		if v.track != nil {
 			c = v.track(c)
 		}
-		return client{c, v}, nil
+		return v.client(c), nil
 	}
 }
 
 type client struct {
 	cluster.Client
-	view View
+	view    View
+	toStore direction
 }
 
-func (c client) Do(ctx context.Context, r history.Request) history.Result {
-	result := c.Client.Do(ctx, c.view.toStore().request(r))
+func (v View) client(c cluster.Client) *client { return &client{c, v, v.toStore()} }
+
+func (c *client) Do(ctx context.Context, r history.Request) (result history.Result) {
+	stored := r
+	c.toStore.translate(&stored)
+	result = c.Client.Do(ctx, stored)
 	c.view.result(&r, &result)
 	return result
 }

@@ -65,11 +65,11 @@ func (a answering) Do(context.Context, history.Request) history.Result { return 
 func TestNothingElseIsShown(t *testing.T) {
 	wrong := answering{answer: history.Result{Header: history.Header{Revision: 103}, Keys: []string{"/secret"},
 		Responses: []history.Result{{KVs: []history.KV{{Key: "/run/a", Value: "1", Mod: 102}, {Key: "/secret", Value: "secret", Mod: 50}}}}}}
-	res := client{wrong, full}.Do(context.Background(), history.Request{Kind: history.Txn})
+	res := full.client(wrong).Do(context.Background(), history.Request{Kind: history.Txn})
 	if got := fmt.Sprint(res); strings.Contains(got, "secret") || res.Header.Revision != 3 || res.Responses[0].KVs[0] != (history.KV{Key: "a", Value: "1", Mod: 2}) {
 		t.Errorf("the answer is %s", got)
 	}
-	leases := client{answering{answer: history.Result{Keys: []string{"7", "8"}}}, full}.Do(context.Background(), history.Request{Kind: history.Inspect, Value: "leases"})
+	leases := full.client(answering{answer: history.Result{Keys: []string{"7", "8"}}}).Do(context.Background(), history.Request{Kind: history.Inspect, Value: "leases"})
 	if fmt.Sprint(leases.Keys) != "[8]" {
 		t.Errorf("the leases are %v", leases.Keys)
 	}

@@ -96,7 +96,8 @@ func (r *replicaReader) readAll(ctx context.Context, keys []string) error {
 			for k := i; k < len(keys) && ctx.Err() == nil && !r.stalled(); k += readers {
 				req := history.Request{Kind: history.Get, Key: keys[k], Serializable: true}
 				w.Invoke(history.Final, r.Rec.Now(), &req)
-				w.Complete(&req, patient.Do(ctx, req))
+				result := patient.Do(ctx, req)
+				w.Complete(&req, &result)
 				r.advance(ctx, &w.Last.Result)
 				r.count(&w.Last)
 			}

@@ -80,7 +80,7 @@ func (f *reading) readSettled(ctx context.Context, readers []*reader, key string
 		}
 	}
 	for i, w := range readers {
-		w.Complete(&req, results[i])
+		w.Complete(&req, &results[i])
 		f.remember(key, &results[i])
 		f.advance(ctx, &results[i])
 	}

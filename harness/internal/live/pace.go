@@ -41,15 +41,17 @@ func (r *Run) Ask(ctx context.Context, client cluster.Client, req history.Reques
 	r.Pace(ctx)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return r.send(ctx, client, &req)
+	var result history.Result
+	r.send(ctx, client, &req, &result)
+	return result
 }
 
-func (r *Run) send(ctx context.Context, client cluster.Client, req *history.Request) history.Result {
+// send fills in a result, which is too large to be passed up by value on the path of every operation.
+func (r *Run) send(ctx context.Context, client cluster.Client, req *history.Request, result *history.Result) {
 	ticket := r.Limiter.Begin(req)
-	result := client.Do(ctx, *req)
-	r.Limiter.End(ticket, &result)
-	r.Budget.Returned(req, &result)
-	return result
+	*result = client.Do(ctx, *req)
+	r.Limiter.End(ticket, result)
+	r.Budget.Returned(req, result)
 }
 
 // NoteStartup records that the store has begun to serve. A simulation doesn't even read the clock, because that would change its runs.

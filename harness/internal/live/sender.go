@@ -125,7 +125,9 @@ func (s *Sender) Now(ctx context.Context, stage history.Stage, req history.Reque
 // somewhere for its effect, so its number is retired and the sender goes on as a new process.
 func (s *Sender) Do(ctx context.Context, stage history.Stage, due time.Duration, req *history.Request) {
 	s.Invoke(stage, due, req)
-	s.Complete(req, s.run.send(ctx, s.Client, req))
+	var result history.Result
+	s.run.send(ctx, s.Client, req, &result)
+	s.Complete(req, &result)
 }
 
 // Invoke records the call of an operation that the caller sends itself.
@@ -139,11 +141,11 @@ func (s *Sender) Invoke(stage history.Stage, due time.Duration, req *history.Req
 }
 
 // Complete records the result of the operation that the sender has invoked.
-func (s *Sender) Complete(req *history.Request, result history.Result) {
+func (s *Sender) Complete(req *history.Request, result *history.Result) {
 	if history.NoConnection(result.Error) && s.run.Lease.Shortage() != "" {
 		result.Error = unsentForShortage
 	}
-	s.Last = s.log.Complete(result)
+	s.Last = s.log.Complete(*result)
 	s.run.NoteWrites(req)
 	if s.run.Cluster.StaleReads && s.run.Plan.Observe {
 		s.run.Written.Newest.add(&s.Last)

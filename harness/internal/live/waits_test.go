@@ -55,7 +55,7 @@ func TestOurShortageIsNotRecordedAsARefusal(t *testing.T) {
 	s, get := r.Sender("n1", nil), &history.Request{Kind: history.Get}
 	for _, want := range []string{history.NotConnected, unsentForShortage} {
 		s.Invoke(history.Load, 0, get)
-		s.Complete(get, history.Result{Outcome: history.Fail, Error: history.NotConnected})
+		s.Complete(get, &history.Result{Outcome: history.Fail, Error: history.NotConnected})
 		if got := s.Last.Result.Error; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
