@@ -7,7 +7,7 @@ import (
 
 // Record is one line of the journal that a run writes as it goes: exactly one of the pointers is set.
 type Record struct {
-	Call     *Op    // an operation about to be sent: no result, no return
+	Call     *Op    // an operation about to be sent. A passing recorder may show its result, if it has returned since
 	Return   *Op    // an operation that has returned
 	Watch    *Watch // a watch that was opened, or (with Closed) that ended; without its responses
 	Response *WatchResponse

@@ -46,6 +46,9 @@ func (n *Notes) Add(r Record, size int) {
 	}
 }
 
+// OmitCall takes the call of an operation that only gets the line of its return.
+func (n *Notes) OmitCall() { n.open++ }
+
 // Cover reports whether the notes are those of a whole journal of this size, in which every call has its return.
 func (n *Notes) Cover(size int64) bool { return n.end.offset == size && n.open == 0 }
 

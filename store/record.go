@@ -25,12 +25,12 @@ func (r *Run) Record(records []history.Record) error {
 	if r.journal == nil {
 		return fmt.Errorf("record to run %s: not open for writing", r.path)
 	}
-	for i, record := range records {
+	for i := range records {
 		if r.dropped > 0 || len(r.unsaved)+len(r.faults)+len(r.events) > unsavedBytes && r.save() != nil {
 			r.dropped += len(records) - i
 			break
 		}
-		r.add(record)
+		r.add(&records[i])
 		if len(r.lines) >= frameBytes {
 			r.pack()
 		}
@@ -43,11 +43,15 @@ func (r *Run) Record(records []history.Record) error {
 }
 
 // add adds a record's line to the next frame.
-func (r *Run) add(record history.Record) {
+func (r *Run) add(record *history.Record) {
+	if isAnsweredRead(record.Call) {
+		r.notes.OmitCall()
+		return
+	}
 	start := len(r.lines)
-	r.lines = history.AppendRecord(r.lines, record)
+	r.lines = history.AppendRecord(r.lines, *record)
 	line := r.lines[start:]
-	r.notes.Add(record, len(line))
+	r.notes.Add(*record, len(line))
 	r.worked = r.worked || record.Return != nil
 	switch {
 	case record.Fault != nil:
@@ -55,6 +59,12 @@ func (r *Run) add(record history.Record) {
 	case record.Status != nil, record.Meta != nil:
 		r.events = append(r.events, line...)
 	}
+}
+
+// isAnsweredRead reports whether a call needs no line, because that of its return follows, and repeats it. A write always gets one: if the
+// file is cut off before its return, a read of its value would look like a violation. call may be nil.
+func isAnsweredRead(call *history.Op) bool {
+	return call != nil && call.Return > 0 && call.Result.Outcome == history.OK && call.Request.ReadOnly()
 }
 
 // pack ends the frame.
