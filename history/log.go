@@ -37,8 +37,9 @@ func (l *Log) Invoke(p Process, node NodeID, stage Stage, due time.Duration, req
 		l.process, l.retired = p, false
 	}
 	l.open = true
-	op := new(Op)
-	op.ID, op.Process, op.Node, op.Stage, op.Request = l.recorder.number(&l.recorder.id), p, node, stage, req
+	op := l.recorder.newOp()
+	op.ID, op.Process, op.Node, op.Stage = l.recorder.number(&l.recorder.id), p, node, stage
+	op.Request = req
 	if !l.recorder.passing {
 		l.recorder.values.share(&op.Request.Value)
 	}
@@ -68,7 +69,8 @@ func (l *Log) Complete(res Result) Op {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	op := l.ops[l.returned]
-	op.Result, op.Return = res, now
+	op.Result = res
+	op.Return = now
 	l.returned++
 	if l.recorder.passing {
 		l.recorder.undrained.count(op)

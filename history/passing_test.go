@@ -140,3 +140,61 @@ func TestFullRecorder(t *testing.T) {
 		}
 	})
 }
+
+// An operation that is in flight during a Drain keeps its memory, and a later one inherits nothing from a recycled one.
+func TestRecycle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		journalOf := func(recycles bool) (lines []byte) {
+			r := NewPassingRecorder(Meta{})
+			quick, slow := r.Log(), r.Log()
+			drain := func() {
+				records := r.Drain()
+				for _, record := range records {
+					lines = AppendRecord(lines, record)
+				}
+				if recycles {
+					r.Recycle(records)
+				}
+			}
+			for range 10 {
+				slow.Invoke(r.Process(), "n1", Final, -1, Request{Kind: Get, Key: "y"})
+				quick.Invoke(r.Process(), "n2", Load, -1, Request{Kind: Put, Key: "x", Value: "1"})
+				quick.Complete(Result{Outcome: Fail, Error: "refused"})
+				drain()
+				slow.Complete(Result{Outcome: OK, KVs: []KV{{Key: "y", Value: "2"}}})
+				drain()
+			}
+			if len(r.owners) > 2 {
+				t.Errorf("%d processes of two logs are kept", len(r.owners))
+			}
+			return lines
+		}
+		if got, want := journalOf(true), journalOf(false); string(got) != string(want) {
+			t.Errorf("got\n%s\nwant\n%s", got, want)
+		}
+	})
+}
+
+// BenchmarkPassingRecorder is the work for one read of a benchmark, up to its line.
+func BenchmarkPassingRecorder(b *testing.B) {
+	r := NewPassingRecorder(Meta{})
+	l, process := r.Log(), r.Process()
+	result := Result{Outcome: OK, KVs: []KV{{Key: "b/000001", Value: strings.Repeat("v", 256)}}}
+	var line []byte
+	b.ReportAllocs()
+	for b.Loop() {
+		l.Invoke(process, "n1", Load, -1, Request{Kind: Get, Key: "b/000001"})
+		l.Complete(result)
+		if len(r.Full()) == 0 {
+			continue
+		}
+		<-r.Full()
+		records := r.Drain()
+		for _, record := range records {
+			if record.Return != nil {
+				line = AppendRecord(line[:0], record)
+			}
+		}
+		r.Recycle(records)
+	}
+}

@@ -21,6 +21,8 @@ type Recorder struct {
 	passing   bool      // forget what was drained
 	undrained undrained // of what can wait for a Drain
 	held      []Record  // not drained yet, because other processes' records of that time are missing
+	spare     []Record  // room for those records; see Recycle
+	spareOps  sync.Pool
 
 	mu       sync.Mutex
 	meta     Meta
@@ -177,6 +179,9 @@ func (r *Recorder) claim(p Process, l *Log) {
 	case used && owner != l:
 		panic(fmt.Sprintf("history: process %d is used by two logs: a process has one operation at a time", p))
 	}
+	if r.passing && p != l.process {
+		delete(r.owners, l.process) // a log may go through any number of processes
+	}
 	r.owners[p] = l
 }
 
@@ -194,8 +199,8 @@ func (r *Recorder) Drain() []Record {
 	through := r.Through()
 	defer r.undrained.clear()
 	r.mu.Lock()
-	records, logs, watches, received := r.pending, slices.Clone(r.logs), slices.Clone(r.watches), slices.Clone(r.received)
-	r.pending = nil
+	records, logs, watches, received := append(r.spare, r.pending...), slices.Clone(r.logs), slices.Clone(r.watches), slices.Clone(r.received)
+	r.pending, r.spare = nil, nil
 	r.mu.Unlock()
 	settled := len(records)
 	records = slices.Grow(records, 2*(int(r.undrained.ops.Load())+len(logs)))
@@ -219,6 +224,32 @@ func (r *Recorder) Drain() []Record {
 	}
 	timed := inTime(append(r.held, records[settled:]...))
 	return append(records[:settled:settled], r.hold(timed, through)...)
+}
+
+// Recycle takes back what the last Drain has returned, so that a passing recorder can use the memory again. The caller must not keep the
+// list, or any operation that it points to. It is optional, and for the goroutine that drains.
+func (r *Recorder) Recycle(records []Record) {
+	r.mu.Lock()
+	ownsAll := r.passing && len(r.received) == 0
+	r.mu.Unlock()
+	if !ownsAll {
+		return
+	}
+	for i := range records {
+		if op := records[i].Return; op != nil {
+			*op = Op{}
+			r.spareOps.Put(op)
+		}
+	}
+	clear(records)
+	r.spare = records[:0]
+}
+
+func (r *Recorder) newOp() *Op {
+	if op, spare := r.spareOps.Get().(*Op); spare {
+		return op
+	}
+	return new(Op)
 }
 
 // inTime puts the records in the order of time, those of one moment as they came, and returns the same list.

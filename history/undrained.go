@@ -49,8 +49,9 @@ func (b *undrained) add(bytes int) {
 }
 
 // undrainedOps is after how many operations a passing recorder asks to be drained. Then they are still in the processor's cache, and the
-// garbage collector has little to look through.
-const undrainedOps = 1024
+// garbage collector has little to look through. On a single core, no request is sent while they are written, so that must take less time
+// than a fast store needs for the requests that it already has.
+const undrainedOps = 256
 
 // smallOp is the weight up to which an operation is only counted.
 const smallOp = undrainedBytes / undrainedOps

@@ -8,7 +8,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -120,14 +119,6 @@ func (r *running) serveMetrics(a *app) (stop func(), err error) {
 			fmt.Fprintf(a.err, "whitewater: live metrics: %v\n", err)
 		}
 	}, nil
-}
-
-// records hands what was recorded to the live metrics.
-func (r *running) records(records []history.Record) error {
-	if r.live == nil {
-		return nil
-	}
-	return r.live.Update(records)
 }
 
 // showBuilds has a command report the progress of its builds, unless it is silent.

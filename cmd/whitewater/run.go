@@ -179,7 +179,10 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 
 	var w runner.Watching
 	var begun *store.Run
-	w.Progress, w.Live, w.Streamed = progress, r.records, true
+	w.Progress, w.Streamed = progress, true
+	if r.live != nil {
+		w.Live = r.live.Update
+	}
 	w.Preparing = (&terminal.Preparing{W: stderr, Style: style}).Show
 	w.Began = func(run *store.Run) {
 		begun = run

@@ -45,7 +45,7 @@ func Start(load context.Context, stop context.CancelCauseFunc, run *live.Run, cf
 	if s.Abort.Claims {
 		m.observers = append(m.observers, newClaimWatch(cfg.Claims, run.Plan.Timeout).observe)
 	} else if certifying == nil {
-		m.count = view.count
+		m.count, m.recycles = view.count, cfg.Live == nil
 	}
 	done, found := make(chan struct{}), make(chan error, 1)
 	go func() { found <- m.run(load, stop, done) }()
@@ -109,9 +109,11 @@ type monitor struct {
 	// observers get them once a second, without those that repeat the whole run at its end: replays, and the members' logs.
 	observers []observer
 	// count gets the operations at once, and observers don't, so that they needn't be kept; nil = observers get them.
-	count  func([]history.Record)
-	news   <-chan struct{} // signals what shouldn't wait for the next batch; may be nil
-	onNews observer        // gets a batch without records then
+	count func([]history.Record)
+	// recycles says that nothing keeps the operations, not even write.
+	recycles bool
+	news     <-chan struct{} // signals what shouldn't wait for the next batch; may be nil
+	onNews   observer        // gets a batch without records then
 
 	next      batch // what was written since the last batch
 	replays   map[int]bool
@@ -163,6 +165,9 @@ func (m *monitor) drain() (err error) {
 		if counted := m.count != nil && (r.Call != nil || r.Return != nil); !counted && !m.repeats(r) {
 			m.next.records = append(m.next.records, r)
 		}
+	}
+	if m.recycles {
+		m.rec.Recycle(records)
 	}
 	return err
 }
