@@ -20,7 +20,7 @@ func TestCompareBenchmark(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd := exec.Command("bash", "../../tools/compare-benchmark.sh")
-		cmd.Env = append(os.Environ(), "BENCHMARK="+program, "ROUNDS=1", "TOTAL=300", "NODES=1")
+		cmd.Env = append(os.Environ(), "PEERS=etcd", "BENCHMARK="+program, "ROUNDS=1", "TOTAL=300", "NODES=1")
 		out, err := cmd.CombinedOutput()
 		return string(out), err
 	}
@@ -29,5 +29,29 @@ func TestCompareBenchmark(t *testing.T) {
 	}
 	if out, err := run("echo no such flag >&2; exit 3"); err == nil || !regexp.MustCompile(`exit 3 of: .*\n[^|]*no such flag`).MatchString(out) {
 		t.Errorf("%v:\n%s", err, out)
+	}
+}
+
+// A peer that can't be measured is reported before anything is built.
+func TestCompareBenchmarkNamesAMissingPeer(t *testing.T) {
+	path := t.TempDir()
+	for _, name := range []string{"dirname", "head", "tr"} {
+		program, err := exec.LookPath(name)
+		if err == nil {
+			err = os.Symlink(program, filepath.Join(path, name))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for peer, want := range map[string]string{
+		"redis-benchmark": "needs redis-server .* leave redis-benchmark out of PEERS",
+		"ab":              "unknown peer ab; allowed in PEERS: etcd, ",
+	} {
+		cmd := exec.Command("bash", "../../tools/compare-benchmark.sh")
+		cmd.Env = []string{"PATH=" + path, "PEERS=" + peer}
+		if out, err := cmd.CombinedOutput(); err == nil || !regexp.MustCompile(want).Match(out) {
+			t.Errorf("%s: %v:\n%s", peer, err, out)
+		}
 	}
 }
