@@ -22,7 +22,7 @@ import "embed"
 //go:embed checker/leaks/*[^t].go
 //go:embed checker/leases/*[^t].go checker/leases/doubt.go
 //go:embed checker/linearizable/*[^t].go checker/linearizable/excerpt.go
-//go:embed checker/linearizable/certificate/*[^t].go checker/linearizable/certificate/past.go
+//go:embed checker/linearizable/certificate/*[^t].go checker/linearizable/certificate/keyset.go checker/linearizable/certificate/past.go
 //go:embed checker/linearizable/component/*[^t].go checker/linearizable/component/component.go checker/linearizable/component/content.go checker/linearizable/component/restrict.go checker/linearizable/component/split.go
 //go:embed checker/lists/*[^t].go
 //go:embed checker/locks/*[^t].go
