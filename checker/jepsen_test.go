@@ -149,7 +149,7 @@ func bySearch(t testing.TB, h *history.History) Verdict {
 
 // byPorcupine decides a history as --porcupine only does, without a counterexample.
 func byPorcupine(t testing.TB, h *history.History) Verdict {
-	registers := opinion.Gather(certificate.RulesOf(h), opinion.Whole(Limits{}.OrDefaults()))
+	registers := opinion.Gather(certificate.RulesOf(h), len(h.Ops), opinion.Whole(Limits{}.OrDefaults()))
 	for i := range h.Ops {
 		registers.Add(&h.Ops[i])
 	}

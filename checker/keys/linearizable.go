@@ -27,9 +27,9 @@ func Linearizable(w *check.Window) check.Follower {
 	o.order = w.Ordering(o)
 	switch w.Limits.Porcupine {
 	case verdict.PorcupineAlso:
-		o.registers = opinion.Gather(w.Rules, opinion.Modest(w.History, w.Limits))
+		o.registers = opinion.Gather(w.Rules, w.Stream.Ops, opinion.Modest(w.History, w.Limits))
 	case verdict.PorcupineOnly:
-		o.registers = opinion.Gather(w.Rules, opinion.Whole(w.Limits))
+		o.registers = opinion.Gather(w.Rules, w.Stream.Ops, opinion.Whole(w.Limits))
 	}
 	return o
 }

@@ -18,7 +18,7 @@ var ample = Budget{Time: time.Hour, Bytes: 32 << 20, Effort: 100}
 
 func opinionOf(t *testing.T, h *history.History, budget Budget) verdict.Opinion {
 	t.Helper()
-	r := Gather(certificate.RulesOf(h), budget)
+	r := Gather(certificate.RulesOf(h), len(h.Ops), budget)
 	for i := range h.Ops {
 		r.Add(&h.Ops[i])
 	}

@@ -26,6 +26,9 @@ type Registers struct {
 	finals []finalRange
 	below  uint64 // keys are kept if their checksums are lower
 	bytes  int
+	steps  int // that are kept
+
+	added, expected int // operations so far, and in all
 
 	joins        bool // some requests aren't those of registers
 	historyBytes int  // what the whole history would need in memory
@@ -67,17 +70,22 @@ type step struct {
 
 // What things take in memory, roughly.
 const (
-	stepBytes  = 64
-	keyBytes   = 128
-	opBytes    = 1024
-	pairBytes  = 256
-	mostLabels = 20_000
+	stepBytes = 64
+	keyBytes  = 128
+	opBytes   = 1024
+	pairBytes = 256
 )
 
-// Gather begins a history. The rules have to learn from each operation before Decide is called.
-func Gather(rules certificate.Rules, budget Budget) *Registers {
+// Pictures show the first operations on a few keys, so only early values get a label.
+const (
+	mostLabels     = 20_000
+	mostLabeledOps = 100_000
+)
+
+// Gather begins a history with so many operations. The rules have to learn from each operation before Decide is called.
+func Gather(rules certificate.Rules, ops int, budget Budget) *Registers {
 	return &Registers{
-		rules: rules, budget: budget, below: allKeys, seed: maphash.MakeSeed(),
+		rules: rules, budget: budget, expected: ops, below: allKeys, seed: maphash.MakeSeed(),
 		labels: map[value]string{absent: "absent", impossible: "a contradiction"}, keys: map[string]*register{}, ranges: map[keyRange]bool{},
 	}
 }
@@ -85,6 +93,7 @@ func Gather(rules certificate.Rules, budget Budget) *Registers {
 // Add takes the next operation.
 func (r *Registers) Add(op *history.Op) {
 	req, res := &op.Request, &op.Result
+	r.added++
 	r.historyBytes += opBytes + len(req.Value)
 	verdict.EachRead(res, func(kv *history.KV) { r.historyBytes += pairBytes + len(kv.Value) })
 	s := step{call: op.Call, back: op.Return, process: int32(op.Process), maybe: res.Outcome == history.Unknown}
@@ -106,9 +115,18 @@ func (r *Registers) Add(op *history.Op) {
 	default:
 		r.join(req)
 	}
-	for r.bytes > r.budget.Bytes && len(r.keys) > 0 {
+	for r.bytes > r.budget.Bytes && len(r.keys) > 0 || r.willOutgrowBudget() {
 		r.halve()
 	}
+}
+
+// willOutgrowBudget reports whether some keys will have to be given up, which is cheaper before their steps are gathered.
+func (r *Registers) willOutgrowBudget() bool {
+	const sample = 1 << 16 // operations from which the rest are estimated
+	if r.added%sample != 0 || len(r.keys) < 2 {
+		return false
+	}
+	return float64(r.steps*stepBytes)*float64(r.expected)/float64(r.added) > float64(r.budget.Bytes)
 }
 
 func isRegisterRequest(req *history.Request) bool {
@@ -182,7 +200,7 @@ func (r *Registers) found(kvs []history.KV, otherwise value) value {
 
 func (r *Registers) valueOf(text string) value {
 	v := value(maphash.String(r.seed, text) | 4) // none of the constants
-	if len(r.labels) < mostLabels && r.labels[v] == "" {
+	if len(r.labels) < mostLabels && r.added < mostLabeledOps && r.labels[v] == "" {
 		r.labels[v] = strings.Clone(verdict.ClipText(text, 24))
 	}
 	return v
@@ -239,6 +257,7 @@ func (r *Registers) add(key string, s step) {
 	if reg := r.of(key); reg != nil && !reg.writtenWithOthers {
 		reg.steps = append(reg.steps, s)
 		r.bytes += stepBytes
+		r.steps++
 	}
 }
 
@@ -272,6 +291,7 @@ func (r *Registers) halve() {
 	for key, reg := range r.keys {
 		if !r.keeps(key) {
 			r.bytes -= keyBytes + len(key) + stepBytes*len(reg.steps)
+			r.steps -= len(reg.steps)
 			delete(r.keys, key)
 		}
 	}
