@@ -47,6 +47,17 @@ type shownAnswer struct {
 	reads []finalRead
 }
 
+// newFinalKey has room for one value and one read in the same allocation, because the garbage collector visits each one.
+func newFinalKey() *finalKey {
+	k := &struct {
+		finalKey
+		answerRoom [2]answer
+		readRoom   [1]finalRead
+	}{}
+	k.answers, k.reads = append(k.answerRoom[:0], answer{absent: true, over: -1}), k.readRoom[:0]
+	return &k.finalKey
+}
+
 // beginningOf returns a copy of as much of a value as messages need.
 func beginningOf(value string) string {
 	characters := 0

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -59,7 +60,8 @@ func (f *finalReads) add(op *history.Op) {
 		place := k.find(hash, kv.Mod)
 		if place < 0 {
 			place = len(k.answers)
-			k.answers = append(k.answers, answer{hash: hash, text: beginningOf(kv.Value), rev: kv.Mod, over: -1})
+			text := verdict.ClipText(beginningOf(kv.Value), verdict.ValueShown) // without its padding, it is far shorter
+			k.answers = append(k.answers, answer{hash: hash, text: text, rev: kv.Mod, over: -1})
 		}
 		shows.answer = uint16(place)
 		k.reads = append(k.reads, shows)
@@ -95,7 +97,7 @@ func (f *finalReads) restoreValues(ctx context.Context, s *history.Stream) error
 func (f *finalReads) at(name string) *finalKey {
 	k := f.keys[name]
 	if k == nil {
-		k = &finalKey{answers: []answer{{absent: true, over: -1}}}
+		k = newFinalKey()
 		f.keys[strings.Clone(name)] = k
 	}
 	return k
