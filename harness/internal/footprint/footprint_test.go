@@ -46,8 +46,8 @@ func TestQuantile(t *testing.T) {
 // The goal is the same for all runs that keep little. It grows with what is kept, and is lower where memory is short.
 func TestMemoryGoal(t *testing.T) {
 	for _, c := range []struct{ live, available, steps, goal int64 }{
-		{0, 0, 99, 160}, {5, 8000, 99, 160}, {70, 8000, 99, 160}, {500, 8000, 99, 1000}, {10, 200, 99, 60}, {1000, 2000, 99, 1532},
-		{4, 8000, 0, 40}, {4, 8000, 3, 49}, {30, 8000, 0, 90},
+		{0, 0, 99, 128}, {5, 8000, 99, 128}, {60, 8000, 99, 128}, {120, 8000, 99, 240}, {500, 8000, 99, 775}, {10, 200, 99, 60}, {1000, 2000, 99, 1525},
+		{4, 8000, 0, 32}, {4, 8000, 3, 41}, {30, 8000, 0, 90},
 	} {
 		if got := memoryGoal(c.live*mib, c.available*mib, c.steps) / mib; got != c.goal {
 			t.Errorf("%+v: %d MiB", c, got)

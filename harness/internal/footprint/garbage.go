@@ -14,7 +14,7 @@ import (
 // each collection: in a run of a few seconds, touching fresh memory would cost more than collecting, above all in a virtual machine.
 const (
 	gcPercent   = 1600
-	SteadyBytes = 160 << 20 // the fixed size
+	SteadyBytes = 128 << 20 // the fixed size
 )
 
 // heap has the settings of the garbage collector, which all runs of this process share.
@@ -75,7 +75,7 @@ func (h *heapSettings) collected() {
 // memoryGoal is how much memory Go may use, with live bytes in use. Garbage takes at most a quarter of what is available (0 = not known),
 // but there is always enough room for it that the collector doesn't run all the time.
 func memoryGoal(live, available, steps int64) int64 {
-	goal := max(min(SteadyBytes, max(SteadyBytes/4+steps*steps<<20, 3*live)), 2*live)
+	goal := max(min(SteadyBytes, max(SteadyBytes/4+steps*steps<<20, 3*live)), live+min(live, SteadyBytes))
 	if available > 0 {
 		goal = min(goal, live+available/4)
 	}
