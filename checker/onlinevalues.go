@@ -80,7 +80,11 @@ func (v *onlineValues) certified() Certified {
 	c := Certified{Through: v.called, Ops: v.checker.Steps(), Stopped: v.stopped}
 	failures, failed := v.checker.Failures()
 	if passed, all := v.checker.PassedKeys(); !all && passed+failed == 0 {
-		c.Stopped = cmp.Or(c.Stopped, onlyRegisters)
+		why := onlyRegisters
+		if v.checker.TooHard() {
+			why = "too many overlapping writes can't be told apart"
+		}
+		c.Stopped = cmp.Or(c.Stopped, why)
 	}
 	for _, f := range failures {
 		if !f.Certain {

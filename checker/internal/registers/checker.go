@@ -22,6 +22,7 @@ type Checker struct {
 	steps           int
 	failures        []Failure
 	failed, skipped int  // keys
+	tooHard         bool // a key has needed too many states
 	tangled         bool // a request has covered a range of keys, which ends the check
 
 	lastReturn time.Duration // of all operations so far
@@ -56,7 +57,11 @@ func New(rules certificate.Rules) *Checker {
 
 // Add takes the next operation, in the order of calls. It keeps the operation until that has been replayed.
 func (c *Checker) Add(op *history.Op) {
-	if c.tangled || !c.rules.Judged(op) {
+	if c.tangled {
+		return
+	}
+	if !c.rules.Judged(op) {
+		certificate.Named(&op.Request, c.claim)
 		return
 	}
 	c.overlapped = c.overlapped || op.Call <= c.lastBatch
@@ -72,6 +77,17 @@ func (c *Checker) Add(op *history.Op) {
 		c.skip(req)
 	}
 	c.lastReturn = max(c.lastReturn, endOf(op))
+}
+
+// claim notes a key that only an operation without a step names, such as a failed put. A final range must not show a value for it.
+func (c *Checker) claim(key string) {
+	switch _, known := c.keys[key]; {
+	case known, c.rules.Exempt(key):
+	case c.sorted != nil:
+		c.skipKey(key)
+	default:
+		c.keys[strings.Clone(key)] = slot{value: absent}
+	}
 }
 
 // addBatch adds a transaction of puts, such as a benchmark's preload. Its keys are only independent if they agree on the moment at which it
@@ -186,6 +202,7 @@ func (c *Checker) Advance(until time.Duration) {
 		switch {
 		case r.credit < 0:
 			c.skipKey(r.key)
+			c.tooHard = true
 		case suspects != nil:
 			c.fail(r, suspects, until)
 			return true
@@ -222,6 +239,9 @@ func (c *Checker) PassedKeys() (n int, all bool) {
 	}
 	return len(c.keys) - c.failed - c.skipped, c.failed+c.skipped == 0
 }
+
+// TooHard reports whether a key was given up because it needed too many states.
+func (c *Checker) TooHard() bool { return c.tooHard }
 
 // Steps returns how many reads and writes of single keys the checker has accepted.
 func (c *Checker) Steps() int { return c.steps }

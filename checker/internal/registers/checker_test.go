@@ -151,11 +151,24 @@ func TestBusyKeysPassInBoundedMemory(t *testing.T) {
 	}
 }
 
+// Failed compare-and-swaps that only writes of unknown outcome explain leave choices that nothing decides.
+func TestManyUnknownOutcomes(t *testing.T) {
+	for _, clients := range []int{1, 3, 5} {
+		for seed := range uint64(tier.Rounds(1, 3)) {
+			s := shapes["compare-and-swaps"]
+			s.ops, s.clients, s.keys, s.latency, s.unknown = tier.Rounds(30_000, 200_000), clients, 1, 1000, 0.05
+			if c := check(s.generate(rand.New(rand.NewPCG(seed, 2))), 4096); !c.Passed("k0") {
+				t.Errorf("%d clients, seed %d: it ended after %d steps; too hard = %v", clients, seed, c.Steps(), c.TooHard())
+			}
+		}
+	}
+}
+
 func TestGivesUpOnTooManyStates(t *testing.T) {
 	s := shapes["repeats with counted keys"]
 	s.ops, s.clients, s.keys, s.latency = 20_000, 50, 1, 1000
 	c := check(s.generate(rand.New(rand.NewPCG(1, 5))), 1024)
-	if _, failed := c.Failures(); failed > 0 || c.Passed("k0") {
+	if _, failed := c.Failures(); failed > 0 || c.Passed("k0") || !c.TooHard() {
 		t.Errorf("%d keys failed, and passed = %v; want neither", failed, c.Passed("k0"))
 	}
 }

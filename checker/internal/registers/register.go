@@ -162,6 +162,7 @@ func (r *register) returnBefore(at time.Duration) (suspects []*history.Op) {
 			return m.suspects()
 		}
 		r.retireDone()
+		r.forgetOldChoices()
 	}
 	r.pending = slices.Delete(r.pending, 0, returned)
 	return nil

@@ -57,3 +57,32 @@ func (r *register) undominated(states []state) []state {
 	}
 	return kept
 }
+
+// maxChoices is how many states may differ only in the optional steps that they have used.
+const maxChoices = 32
+
+// forgetOldChoices keeps one such state for each value if there are too many, namely the one that has used the fewest. Nothing else ever
+// decides between them, so they would multiply. The states must be sorted by value.
+func (r *register) forgetOldChoices() {
+	if len(r.states) <= maxChoices {
+		return
+	}
+	isChoice := func(at state) bool {
+		return len(at.done) > 0 && !slices.ContainsFunc(at.done, func(s *step) bool { return !s.isOptional() })
+	}
+	kept, best := r.states[:0], -1
+	for _, at := range r.states {
+		switch {
+		case !isChoice(at):
+			kept = append(kept, at)
+		case best < 0 || kept[best].value != at.value:
+			kept, best = append(kept, at), len(kept)
+		case len(at.done) < len(kept[best].done):
+			kept[best], r.incomplete = at, true
+		default:
+			r.incomplete = true
+		}
+	}
+	r.states = kept
+	r.retireDone()
+}
