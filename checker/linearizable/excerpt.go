@@ -25,15 +25,15 @@ type excerpt struct {
 	run   int         // how many of the last operations are reads of the same value
 
 	// A write of unknown outcome can explain any later read of its value, unless the first such read is kept, too.
-	suspected string // the value that the likeliest suspect has seen
-	awaited   bool   // only writes of unknown outcome have written it, and nothing has seen it
+	suspected string      // the value that the likeliest suspect has seen
+	awaited   bool        // only writes of unknown outcome have written it, and nothing has seen it
+	sighting  *history.Op // that read; nil = there is none, or an acknowledged write may explain it
 }
 
 // excerpted is an operation as it was recorded, and how it is weakened.
 type excerpted struct {
 	*history.Op
-	muted    bool // only its write counts
-	sighting bool // it only counts as the first read of the suspected value
+	muted bool // only its write counts, and its read if it is the sighting
 }
 
 const (
@@ -69,15 +69,27 @@ func (e *excerpt) add(op *history.Op) {
 	}
 	e.thinRun(op)
 	e.kept = append(e.kept, excerpted{Op: op})
-	if e.awaited && op.Result.Outcome == history.OK {
-		seen, ok := e.seenBy(op)
-		sighting := ok && seen == e.suspected
-		e.kept[len(e.kept)-1].sighting = sighting
-		e.awaited = !sighting && e.writeOf(op).Value != e.suspected
+	if op.Result.Outcome == history.OK {
+		e.watchSuspected(op)
 	}
 	if len(e.kept) >= e.limit {
 		e.dropOlderHalf()
 		e.limit = 2 * max(len(e.kept), excerptLength)
+	}
+}
+
+// watchSuspected looks for the sighting among the acknowledged operations.
+func (e *excerpt) watchSuspected(op *history.Op) {
+	mayExplain := e.awaited || e.sighting != nil && op.Call <= e.sighting.Return
+	if !mayExplain {
+		return
+	}
+	seen, ok := e.seenBy(op)
+	switch {
+	case wrote(op) && e.writeOf(op).Value == e.suspected:
+		e.awaited, e.sighting = false, nil
+	case e.awaited && ok && seen == e.suspected:
+		e.awaited, e.sighting = false, op
 	}
 }
 
@@ -117,7 +129,7 @@ func (e *excerpt) dropOlderHalf() {
 		case x.Call > anchor.Return:
 		case wrote(x.Op) && verdict.Over(x.Op) >= anchor.Call:
 			x.muted = x.Result.Outcome == history.OK || e.writeOf(x.Op).Value == e.suspected
-		case x.sighting:
+		case x.Op == e.sighting:
 			x.muted = true
 		default:
 			continue
@@ -152,7 +164,7 @@ func (e *excerpt) writeOf(op *history.Op) history.Request {
 func (e *excerpt) weakened() (ops []history.Op) {
 	for _, x := range e.kept {
 		op, late := *x.Op, x.Return >= e.until
-		if x.muted && x.sighting {
+		if x.muted && x.Op == e.sighting {
 			read := op
 			read.Request = history.Request{Kind: history.Get, Key: e.key}
 			read.Result = history.Result{Outcome: history.OK, KVs: []history.KV{{Key: e.key, Value: e.suspected}}}

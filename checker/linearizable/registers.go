@@ -131,7 +131,7 @@ func (l *linear) proveExcerpt(ctx context.Context, e *excerpt) *verdict.Countere
 		return nil
 	}
 	e.restore(c.Ops)
-	if c.Kind == broken.NeverWritten { // its write may lie before the excerpt
+	if c.Kind != broken.NoOrder { // the other kinds say where a value came from, which may be before the excerpt
 		return l.reexamine(ctx, c, e.key)
 	}
 	return c
