@@ -94,7 +94,7 @@ func (l *lockstep) attemptRead(fd uintptr) bool {
 	l.message.SetControllen(int(unsafe.Sizeof(l.control)))
 	l.control.left, l.emptiedAt = -1, 0
 	for t.errno = syscall.EINTR; t.errno == syscall.EINTR; {
-		t.n, _, t.errno = syscall.RawSyscall(syscall.SYS_RECVMSG, fd, uintptr(unsafe.Pointer(&l.message)), 0)
+		t.n, _, t.errno = syscall.RawSyscall(sysRecvmsg, fd, uintptr(unsafe.Pointer(&l.message)), 0)
 	}
 	l.buffer.Base = nil
 	if t.errno == 0 && t.n > 0 && l.control.Type == tcpInq && l.control.left == 0 {
