@@ -17,13 +17,13 @@ import (
 // nothing: the checks after the run do. It is for one goroutine.
 type Online struct {
 	feed      *certificate.Feed
-	values    *onlineValues          // for a store whose revisions don't decide
+	values    *onlineValues          // for a store without revisions
 	revisions bool                   // false = a client program sends the load, and its retries would look like revisions that nobody asked for
 	asked     [2]map[uint64]struct{} // hashes of what the latest operations asked to put, and those before them
 	end       *Certified             // another client may have written to the load's keys: nothing is certified from there on
 }
 
-// Certified is how far a run is checked, and what was found until there. If its store's revisions don't decide, the values do, and Revision
+// Certified is how far a run is checked, and what was found until there. If its store has no revisions, the values decide, and Revision
 // is 0.
 type Certified struct {
 	Revision int64         `json:"revision"`
@@ -81,15 +81,16 @@ func (o *Online) Finish() Certified {
 	return o.combined(outcome)
 }
 
-// combined prefers what the revisions show, because they also cover ranges and transactions.
+// combined only goes by the values if there are no revisions. Those also cover ranges and transactions, and if they stop deciding, another
+// client may have written.
 func (o *Online) combined(r certificate.Outcome) Certified {
 	byValues := o.values.certified()
 	if !o.revisions {
 		return byValues
 	}
 	c := o.certified(r)
-	undecided := c.Stopped != "" && c.Findings == 0 && o.end == nil
-	if undecided && (byValues.Findings > 0 || byValues.Stopped == "" || c.Revision <= 1) {
+	hasRevisions := c.Revision > 1 || r.Gap || o.end != nil
+	if c.Stopped != "" && c.Findings == 0 && !hasRevisions {
 		return byValues
 	}
 	return c

@@ -150,7 +150,37 @@ func TestViolationsFarIntoAKeysHistory(t *testing.T) {
 	}
 }
 
-// Keys that a transaction joins are searched, and the others aren't.
+// A write that overlaps an early read explains it, although it lies before the excerpt of a later suspect.
+func TestExcerptInventsNoViolation(t *testing.T) {
+	var l lines
+	l.add("get x -> v", "put x v -> ok")
+	l.writeAndRead("a", 6000)
+	l.add("put x v -> ok")
+	l.add("put x w -> ok")
+	l.add("cas x gone v -> unknown")
+	l.writeAndRead("b", 600)
+	l.add("put x gone -> ok")
+	l.add("get x -> v")
+	if got := linearizableIn(t, parse(t, l.text.String()).Pieces(256), generous); got.Verdict != Pass {
+		t.Error(said(got))
+	}
+}
+
+func TestFinalRangeShowsFailedWrite(t *testing.T) {
+	var l lines
+	l.writeAndRead("a", 20)
+	l.add("put y refused -> fail")
+	l.add("get x -> a19")
+	h := parse(t, l.text.String())
+	final := &h.Ops[len(h.Ops)-1]
+	final.Stage, final.Request = history.Final, history.Request{Kind: history.Range, Key: "a", End: "z"}
+	final.Result.KVs = []history.KV{{Key: "x", Value: "a19"}, {Key: "y", Value: "refused"}}
+	if got := linearizableIn(t, h.Pieces(4), generous); got.Verdict != Fail || got.Counterexample[0].Kind != broken.FailedWrite {
+		t.Error(said(got))
+	}
+}
+
+// Keys that an append or a transaction uses are searched, and the others aren't.
 func TestOnlyJoinedKeysAreSearched(t *testing.T) {
 	var l lines
 	l.writeAndRead("a", 20)
@@ -255,6 +285,17 @@ func TestOnlineWithoutRevisions(t *testing.T) {
 	h.Meta.Lossy = true
 	if c, _ := online(h); c.Findings > 0 {
 		t.Errorf("a store that may lose writes: %+v", c)
+	}
+}
+
+// A gap in the revisions may be another client's write, so the values prove nothing from there on.
+func TestOnlineStopsAtAnotherClientsWrite(t *testing.T) {
+	text := "p0 n1 [1ms 2ms] put x a -> ok rev=2\np0 n1 [3ms 4ms] get x -> theirs create=2 mod=3 version=2 rev=3\n"
+	for i := range 40 {
+		text += fmt.Sprintf("p0 n1 [%dms %dms] put y v%d -> ok rev=%d\n", 500*(i+1), 500*(i+1)+1, i, i+4)
+	}
+	if c, found := online(parse(t, text)); found > 0 || c.Findings > 0 || c.Stopped == "" {
+		t.Errorf("after %v: %+v", found, c)
 	}
 }
 
