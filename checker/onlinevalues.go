@@ -79,12 +79,11 @@ const onlyRegisters = "without revisions, appends, transactions, leases, and ran
 func (v *onlineValues) certified() Certified {
 	c := Certified{Through: v.called, Ops: v.checker.Steps(), Stopped: v.stopped}
 	failures, failed := v.checker.Failures()
-	if passed, all := v.checker.PassedKeys(); !all && passed+failed == 0 {
-		why := onlyRegisters
-		if v.checker.TooHard() {
-			why = "too many overlapping writes can't be told apart"
-		}
-		c.Stopped = cmp.Or(c.Stopped, why)
+	switch passed, all := v.checker.PassedKeys(); {
+	case v.checker.TooHard():
+		c.Stopped = cmp.Or(c.Stopped, "too many overlapping writes can't be told apart")
+	case !all && passed+failed == 0:
+		c.Stopped = cmp.Or(c.Stopped, onlyRegisters)
 	}
 	for _, f := range failures {
 		if !f.Certain {

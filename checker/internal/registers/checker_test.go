@@ -164,6 +164,29 @@ func TestManyUnknownOutcomes(t *testing.T) {
 	}
 }
 
+// Using a write early, to explain a failed compare-and-swap, also satisfies its reads. That must not keep the state alive beside one that can
+// still do the same in its gap, or a busy key of a real server has thousands of states.
+func TestStatesCatchUpInTheirGap(t *testing.T) {
+	const v, w value = 4, 5
+	write := &step{call: 1, end: 20, writes: v}
+	early, late := &step{call: 2, end: 20, sees: v}, &step{call: 11, end: 20, sees: v}
+	ofOther, swap := &step{call: 2, end: 20, sees: w}, &step{call: 3, end: 20, sees: v, writes: w}
+	for name, test := range map[string]struct {
+		done []*step
+		want bool
+	}{
+		"a write and its read":        {[]*step{write, early}, true},
+		"a chain of writes":           {[]*step{write, swap, ofOther}, true},
+		"a read called after the gap": {[]*step{write, late}, false},
+		"a read of another value":     {[]*step{write, ofOther}, false},
+		"a read without its write":    {[]*step{early}, false},
+	} {
+		if got := new(register).dominates(state{gap: 10}, state{gap: 10, done: test.done}); got != test.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
 func TestGivesUpOnTooManyStates(t *testing.T) {
 	s := shapes["repeats with counted keys"]
 	s.ops, s.clients, s.keys, s.latency = 20_000, 50, 1, 1000

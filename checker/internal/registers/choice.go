@@ -17,8 +17,9 @@ func (m *move) usableStarts(at state, when time.Duration) []*step {
 	var chosen []*step
 	var effects []value
 	unseenWrites := 0
+	m.mark(at)
 	for _, s := range m.starts {
-		if s.call > when || at.has(s) {
+		if s.call > when || m.isMarked(s) {
 			continue
 		}
 		effect := m.effectOf(s)

@@ -15,7 +15,7 @@
 //   - An unconditional write hides whatever came just before it. So a state records the time of the last one, its gap. Operations that
 //     had been called by then can be put into the gap later, when one of them returns.
 //   - Of several writes that do the same, the one that returns first is used first.
-//   - A state is dropped if another one with the same value can do everything that it can.
+//   - A state is dropped if another one with the same value can do everything that it can, if need be by filling its gap.
 //   - The replay stays behind the operations that are known. So it drops a state as soon as that overwrites a value which a later
 //     operation needs, and it doesn't distinguish values that will be overwritten before anything asks for them.
 //

@@ -102,9 +102,10 @@ func (m *move) fillGap(inGap state, current value) {
 func (m *move) apply(at state, write *step, when time.Duration) state {
 	m.credit -= writeCost + len(at.done)
 	next := state{value: write.writes, gap: at.gap, done: append(slices.Clip(at.done), write)}
+	m.mark(at)
 	for _, list := range [2]*stepList{&m.of(next.value).seers, &m.negated} {
 		for s := range list.calledBy(when) {
-			if s.isRead() && s.accepts(next.value) && !at.has(s) {
+			if s.isRead() && s.accepts(next.value) && !m.isMarked(s) {
 				next.done = append(next.done, s)
 			}
 		}

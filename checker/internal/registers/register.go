@@ -21,6 +21,7 @@ type register struct {
 	until     time.Duration // all steps that were called before this time are known
 	lastWrite time.Duration // the latest call of a write that is known to end before until
 
+	marks      int // how often steps were marked
 	credit     int
 	incomplete bool           // states were given up
 	assumed    map[value]bool // values that were assumed never to be mentioned again
@@ -30,9 +31,9 @@ type register struct {
 // A register's work is limited, because operations that are alike can need exponentially many states. The unit is about one comparison of
 // two steps. A register that runs out of credit is left to the search.
 const (
-	firstCredit = 1 << 20
-	stepCredit  = 1 << 11 // that each step adds
-	maxCredit   = 1 << 25
+	firstCredit = 1 << 22
+	stepCredit  = 1 << 14 // that each step adds
+	maxCredit   = 1 << 26
 	writeCost   = 16 // of trying a write
 )
 
@@ -170,8 +171,17 @@ func (r *register) returnBefore(at time.Duration) (suspects []*history.Op) {
 
 // retireDone retires the steps that have taken effect in all states.
 func (r *register) retireDone() {
+	r.mark(r.states[0])
+	for _, at := range r.states[1:] { // only steps that all states so far have get the next mark
+		r.marks++
+		for _, s := range at.done {
+			if s.mark == r.marks-1 {
+				s.mark = r.marks
+			}
+		}
+	}
 	for _, s := range r.states[0].done {
-		if !slices.ContainsFunc(r.states[1:], func(at state) bool { return !at.has(s) }) {
+		if r.isMarked(s) {
 			r.retire(s)
 		}
 	}
@@ -180,7 +190,10 @@ func (r *register) retireDone() {
 
 func (r *register) forgetRetired() {
 	for i := range r.states {
-		var left []*step // states share these lists
+		if !slices.ContainsFunc(r.states[i].done, func(s *step) bool { return s.retired }) {
+			continue
+		}
+		left := make([]*step, 0, len(r.states[i].done)-1) // states share these lists
 		for _, s := range r.states[i].done {
 			if !s.retired {
 				left = append(left, s)

@@ -15,19 +15,41 @@ type state struct {
 
 func (at state) has(s *step) bool { return slices.Contains(at.done, s) }
 
+// mark is quicker than has for many steps: afterwards, isMarked reports whether the state has one.
+func (r *register) mark(at state) {
+	r.marks++
+	for _, s := range at.done {
+		s.mark = r.marks
+	}
+}
+
+func (r *register) isMarked(s *step) bool { return s.mark == r.marks }
+
 // dominates reports whether a state can do everything that another one with the same value can.
-func (at state) dominates(other state) bool {
+func (r *register) dominates(at, other state) bool {
 	if at.gap < other.gap {
 		return false
 	}
+	r.credit -= 1 + len(at.done)
 	for _, s := range at.done {
 		if !s.isRead() && !other.has(s) { // the other state can still use this write
 			return false
 		}
 	}
-	for _, s := range other.done {
-		harmless := s.isOptional() || s.isBlind() && s.call <= at.gap
-		if !harmless && !at.has(s) {
+	return r.canCatchUp(at, other.done)
+}
+
+// canCatchUp reports whether a state can still put those of some steps into its gap that it lacks and needs, in their order.
+func (r *register) canCatchUp(at state, steps []*step) bool {
+	r.mark(at)
+	inGap := none // the value there, if the last write has fit
+	for _, s := range steps {
+		fits := s.call <= at.gap && (s.isBlind() || inGap != none && s.accepts(inGap))
+		switch {
+		case r.isMarked(s):
+		case fits:
+			inGap = cmp.Or(s.writes, inGap)
+		case !s.isOptional():
 			return false
 		}
 	}
@@ -45,14 +67,13 @@ func (r *register) undominated(states []state) []state {
 		if len(kept) > 0 && kept[first].value != at.value {
 			first = len(kept)
 		}
-		r.credit -= (len(kept) - first) * (1 + len(at.done))
 		if r.credit < 0 {
 			return states
 		}
-		if slices.ContainsFunc(kept[first:], func(other state) bool { return other.dominates(at) }) {
+		if slices.ContainsFunc(kept[first:], func(other state) bool { return r.dominates(other, at) }) {
 			continue
 		}
-		variants := slices.DeleteFunc(kept[first:], at.dominates)
+		variants := slices.DeleteFunc(kept[first:], func(other state) bool { return r.dominates(at, other) })
 		kept = append(kept[:first+len(variants)], at)
 	}
 	return kept

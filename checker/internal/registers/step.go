@@ -29,6 +29,7 @@ type step struct {
 	op           *history.Op   // nil if the step is optional
 	call, end    time.Duration // an optional step never ends
 	sees, writes value
+	mark         int  // see register.mark
 	negated      bool // the condition is that the value differs from sees
 	retired      bool // it has taken effect in all states, or never will
 }
