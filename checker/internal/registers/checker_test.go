@@ -212,6 +212,18 @@ func parse(t *testing.T, text string) []*history.Op {
 	return h.Piece().Ops
 }
 
+// A compare-and-swap that writes the value it expects doesn't overwrite it, also in a gap.
+func TestSwapOfAValueWithItself(t *testing.T) {
+	ops := parse(t, `p0 n1 [1ms 8ms] cas x b b -> ok
+p1 n1 [2ms 9ms] put x b -> ok
+p2 n1 [2ms 8ms] cas x b c -> ok
+p3 n1 [4ms 5ms] put x a -> ok
+p4 n1 [9ms 13ms] get x -> a`)
+	if !check(ops, len(ops)).Passed("x") {
+		t.Error("it didn't pass")
+	}
+}
+
 func TestSuspect(t *testing.T) {
 	ops := parse(t, `p0 n1 [1ms 2ms] put x a -> ok
 p0 n1 [3ms 4ms] put x b -> ok

@@ -92,7 +92,9 @@ func (m *move) fillGap(inGap state, current value) {
 		m.keep(seenFromNow(inGap))
 	}
 	for _, s := range m.usableSwaps(inGap, inGap.gap) {
-		if next := m.apply(inGap, s, inGap.gap); !m.isDeadEnd(seenFromNow(next), inGap.value) {
+		next := m.apply(inGap, s, inGap.gap)
+		keepsValue := next.value == inGap.value && m.credit >= 0 // so the series can still serve those that need it
+		if keepsValue || !m.isDeadEnd(seenFromNow(next), inGap.value) {
 			m.fillGap(next, current)
 		}
 	}
