@@ -47,6 +47,18 @@ func TestRunningRedisLimits(t *testing.T) {
 	}
 }
 
+// Without maxmemory, Redis only reports its host's memory, of which a container may get very little.
+func TestRunningRedisWithoutMaxmemory(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it starts Redis")
+	address := stockRedis.start(t, 1, "").Endpoints["n1"]
+	w := newWorkspace(t, stockRedis.targetFile)
+	large := redisBench + address + " --clients 4 --key-space-size 1200 --total 1200 --val-size 100KiB"
+	w.expect(5, large, "reports no limit, so a benchmark adds at most 102")
+	w.expect(0, large+" --quota 1GiB", "PASS")
+	w.expect(0, redisBench+address+" --total 500", "PASS")
+}
+
 // A primary's replication backlog grows with every write, even if its data doesn't.
 func TestRunningRedisWithAReplica(t *testing.T) {
 	t.Parallel()

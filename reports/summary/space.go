@@ -14,7 +14,7 @@ type Space struct {
 	// WrittenBytes is an upper estimate of the space that the run's writes take.
 	WrittenBytes int64 `json:"written_bytes"`
 	QuotaBytes   int64 `json:"quota_bytes"`
-	QuotaAssumed bool  `json:"quota_assumed,omitempty"` // the member reports no quota, so etcd's default or its machine's memory was used
+	QuotaAssumed bool  `json:"quota_assumed,omitempty"` // the member reports no quota, so etcd's default was used
 	Revision     int64 `json:"revision"`                // of the store, after the clean-up
 	Stopped      bool  `json:"stopped,omitempty"`       // the load was ended, or not started, for lack of space
 	Alarm        bool  `json:"alarm,omitempty"`         // the cluster refuses writes, evicts keys, or is about to

@@ -30,7 +30,7 @@ type Quota struct {
 const (
 	// usablePercent is the part of the quota up to which a run lets a database grow. The rest is for the cluster's other clients.
 	usablePercent = 80
-	// blindPercent is the part of the quota that may be written to a database of unknown size.
+	// blindPercent is the part of the quota that may be written if the size of a database, or the limit of its memory, is unknown.
 	blindPercent = 5
 	// measureEvery is the time between two measurements of a database.
 	measureEvery = 250 * time.Millisecond
@@ -180,13 +180,13 @@ func (g *Guard) measure(ctx context.Context, d *database) {
 func (g *Guard) update() {
 	g.budget.SetRoom(g.limit(g.fullest()))
 	for _, d := range g.databases {
-		quota, _ := g.quota(d)
+		quota, assumed := g.quota(d)
 		switch {
 		case d.last.Alarm:
 			g.budget.StopBecauseFull(history.OutOfSpace)
 		case d.evicted():
 			g.budget.StopBecauseFull(evicting)
-		case d.last.InMemory && d.last.DBBytes > max(d.first.DBBytes, quota/100*stopPercent):
+		case d.last.InMemory && !assumed && d.last.DBBytes > max(d.first.DBBytes, quota/100*stopPercent):
 			g.budget.StopBecauseFull(nearLimit)
 		}
 	}
@@ -215,8 +215,8 @@ func (g *Guard) room(d *database) int64 {
 	switch {
 	case d.last.DBBytes == 0:
 		return quota/100*blindPercent - g.given.WrittenBytes
-	case d.first.InMemory && assumed: // other programs use the machine's memory, too
-		return min(quota/100*blindPercent, quota/100*usablePercent-d.first.DBBytes)
+	case d.first.InMemory && assumed: // a container may have far less memory than its host, and the store can't tell
+		return quota / 100 * blindPercent
 	case d.first.InMemory:
 		return quota/100*usablePercent - d.first.DBBytes
 	}
@@ -228,7 +228,7 @@ func (g *Guard) quota(d *database) (bytes int64, assumed bool) {
 	if reported > 0 && given > 0 {
 		return min(reported, given), false
 	}
-	return cmp.Or(reported, given, d.first.MachineBytes, cluster.DefaultQuotaBytes), reported == 0 && given == 0
+	return cmp.Or(reported, given, cluster.DefaultQuotaBytes), reported == 0 && given == 0
 }
 
 // describe explains the limit of a database.
@@ -241,7 +241,7 @@ func (g *Guard) describe(d *database) string {
 	case d.last.DBBytes == 0:
 		return fmt.Sprintf("%s doesn't report the size of its database, so a benchmark writes at most %d%% of the quota of %s", endpoint, blindPercent, quota)
 	case d.first.InMemory && assumed:
-		return fmt.Sprintf("%s uses %s of memory and has no limit, so a benchmark adds at most %d%% of its machine's %s", endpoint, size, blindPercent, quota)
+		return fmt.Sprintf("%s uses %s of memory and reports no limit, so a benchmark adds at most %s", endpoint, size, units.Approximate(g.room(d)))
 	case d.first.InMemory:
 		return fmt.Sprintf("%s uses %s of memory, and a benchmark stays below %d%% of its limit of %s", endpoint, size, usablePercent, quota)
 	}

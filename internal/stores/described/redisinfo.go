@@ -61,7 +61,7 @@ func (c RedisConsole) Capacity(ctx context.Context) (cluster.Capacity, error) {
 	}
 	return cluster.Capacity{
 		InMemory: true, DBBytes: max(1, used),
-		QuotaBytes: fields["maxmemory"], MachineBytes: fields["total_system_memory"], Evictions: fields["evicted_keys"],
+		QuotaBytes: fields["maxmemory"], Evictions: fields["evicted_keys"],
 		Connections: fields["connected_clients"] + fields["connected_slaves"] + fields["cluster_connections"], MaxConnections: fields["maxclients"],
 	}, nil
 }
