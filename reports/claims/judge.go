@@ -85,6 +85,14 @@ type Facts struct {
 	FewClients, Overworked string
 	// OwnErrors counts the operations that failed because the load had used up a member's connections.
 	OwnErrors int64
+	// Busy says what took processor time from the store.
+	//
+	// Deprecated: Use Delays.
+	Busy string
+	// Contention bounds how much that can have slowed down the store.
+	//
+	// Deprecated: Use Delays.
+	Contention Contention
 
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached
 }

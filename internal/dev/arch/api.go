@@ -12,11 +12,7 @@ import (
 	"strings"
 )
 
-// Public lists the packages whose exported API stays compatible.
-var Public = []string{"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "store", "harness", "reports", ".",
-	"cluster/drivers", "reports/terminal"}
-
-// API lists what the public packages export, one line each, like Go's own api files:
+// API lists the exports of all packages that other modules can import, one line each, like Go's own api files:
 //
 //	checker: func Judge(ctx context.Context, …) []Result
 //	history: type Op struct, Node NodeID
@@ -27,7 +23,7 @@ func API(tree fs.FS) ([]string, error) {
 	}
 	var lines []string
 	for _, s := range sources {
-		if s.test || !slices.Contains(Public, s.dir) {
+		if !s.importable() {
 			continue
 		}
 		for _, d := range s.file.Decls {
@@ -38,6 +34,11 @@ func API(tree fs.FS) ([]string, error) {
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines), nil
+}
+
+// importable reports whether other modules can import a file's package. That includes packages for tests, such as clustertest.
+func (s *source) importable() bool {
+	return !isInternal(s.dir) && s.file.Name.Name != "main" && !strings.HasSuffix(s.path, "_test.go")
 }
 
 // exports returns the lines of a declaration.
