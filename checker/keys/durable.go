@@ -147,7 +147,9 @@ func (d *durable) wrote(op *history.Op, req *history.Request, res *history.Resul
 	case req.Kind == history.CAS && res != nil && !res.Succeeded:
 		return
 	case req.End != "":
-		if res == nil || int(res.Deleted) != len(res.Prev) {
+		answered := res != nil && !model.Unanswered(res)
+		counted := answered && (res.Deleted > 0 || op.Result.Header.Revision > 0) // without a revision, 0 may mean that it wasn't reported
+		if !counted || int(res.Deleted) != len(res.Prev) {
 			d.wiped.Ranges[[2]string{req.Key, req.End}] = true
 			return
 		}
