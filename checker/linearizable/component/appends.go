@@ -208,10 +208,13 @@ func hoistConditions(rewritten, original *history.Request) {
 // written is an append as a write of what it left.
 func written(req *history.Request, res *history.Result, found, left Text, own bool) (*history.Request, *history.Result) {
 	if res != nil {
-		res = &history.Result{Outcome: res.Outcome}
+		res = &history.Result{Outcome: res.Outcome, Prev: res.Prev}
 	}
 	put := history.Request{Kind: history.Put, Key: req.Key, Value: left.Value, Lease: req.Lease, Options: req.Options}
 	if !found.Known || own {
+		if res != nil { // even if the store's puts show what they have replaced, its appends may not
+			put.Options = &history.Options{KeepLease: req.Option().KeepLease, NoPrev: true}
+		}
 		return &put, res
 	}
 	held := history.Compare{Key: req.Key, Target: "value", Op: "=", Value: found.Value}
@@ -241,6 +244,11 @@ func (t Appends) side(reqs []history.Request, answers []history.Result, showsPre
 		}
 		for sub := range model.Requests(&reqs[i]) {
 			wrote[sub.Key] = wrote[sub.Key] || !sub.ReadOnly()
+			if sub.Kind == history.Delete && sub.End != "" {
+				for key := range t {
+					wrote[key] = wrote[key] || sub.Covers(key)
+				}
+			}
 		}
 		reqs[i] = *now
 	}
@@ -257,7 +265,7 @@ func (texts ownTexts) apply(original, rewritten *history.Request) {
 	switch isAppend := original.Kind == history.Append; {
 	case isAppend && rewritten.Kind == history.Txn:
 		texts[original.Key] = rewritten.Then[0].Value
-	case rewritten.Kind == history.Put && rewritten.Options == nil:
+	case rewritten.Kind == history.Put && !rewritten.Option().KeepLease:
 		if isAppend && known {
 			rewritten.Value = before + original.Value
 		}

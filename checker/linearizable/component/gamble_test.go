@@ -16,6 +16,8 @@ type gamble struct {
 	keys, values, leases int
 	revisions            bool
 	uncounted            bool // ranges don't answer how many keys there are, nor whether there are more
+	showsPrev            bool // writes show what they replaced, even without revisions
+	uncountedDeletes     bool // without revisions, a delete doesn't answer how many keys it removed, unless it is in a transaction
 	store                *model.Store
 	ended                map[int64]bool
 }
@@ -156,10 +158,17 @@ func (g *gamble) answer(op *history.Op) history.Result {
 	if g.uncounted {
 		uncount(req, &res)
 	}
-	if !g.revisions {
-		return *plain(&history.Result{Outcome: history.OK, KVs: res.KVs, Count: res.Count, More: res.More, Succeeded: res.Succeeded, Deleted: res.Deleted, Responses: res.Responses})
+	if g.revisions {
+		return res
 	}
-	return res
+	res.Header = history.Header{}
+	if !g.showsPrev {
+		res.Prev = nil
+	}
+	if g.uncountedDeletes {
+		res.Deleted = 0
+	}
+	return *plain(&res)
 }
 
 func uncount(req *history.Request, res *history.Result) {

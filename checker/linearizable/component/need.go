@@ -167,8 +167,10 @@ func (r *reader) answered(req *history.Request, res *history.Result, inner bool)
 			r.need(req.Key, anything)
 		}
 	case history.Delete:
-		if res.Deleted > 0 || res.Header.Revision > 0 || inner {
-			r.pairs(req, res.Prev, int(res.Deleted) == len(res.Prev))
+		listed := len(res.Prev) > 0 || r.showsPrev(req, inner)
+		counted := res.Deleted > 0 || res.Header.Revision > 0 || inner
+		if listed || counted { // model.Differs compares each of the two by itself
+			r.pairs(req, res.Prev, listed || res.Deleted == 0)
 		}
 	case history.CAS:
 		switch {

@@ -17,6 +17,7 @@ import (
 // order, and then, mostly, distorted.
 func tiny(rng *rand.Rand) *history.History {
 	g := &gamble{rng: rng, keys: 1 + rng.IntN(3), values: 2 + rng.IntN(3), leases: rng.IntN(3), revisions: rng.IntN(2) == 0, uncounted: rng.IntN(4) == 0}
+	g.showsPrev, g.uncountedDeletes = rng.IntN(2) == 0, rng.IntN(2) == 0
 	h := g.history(2 + rng.IntN(6))
 	for range rng.IntN(5) {
 		g.distort(h)
@@ -67,6 +68,21 @@ func TestTwins(t *testing.T) {
 		}
 	}
 	t.Log(verdicts)
+}
+
+// What a correct store has answered is legal, however little its answers say. The twins can't show that, because both get the same
+// parts. Values are mostly distinct, so that appends are rewritten.
+func TestCorrectStoresAreLegal(t *testing.T) {
+	for seed := range uint64(tier.Rounds(100_000, 1_000_000)) {
+		rng := rand.New(rand.NewPCG(seed, 25))
+		g := &gamble{rng: rng, keys: 1 + rng.IntN(3), values: 30, showsPrev: rng.IntN(2) == 0, uncountedDeletes: rng.IntN(2) == 0}
+		h := g.history(2 + rng.IntN(6))
+		for _, p := range Split(h, certificate.RulesOf(h)) {
+			if got, err := Search(t.Context(), p, Hard); p.Lost == "" && (got != Legal || err != nil) {
+				t.Fatalf("seed %d: the part is found to be %v (%v)\n%s", seed, got, err, h)
+			}
+		}
+	}
 }
 
 // Shrinking keeps what is legal legal: no step of it can make a violation.
