@@ -134,6 +134,26 @@ func TestCrashVerdictsOfPython(t *testing.T) {
 	way{python + "threads.py handler wrapped", harmless, ""}.check(t, programs, underLoad)
 }
 
+// Python logs what a callback raises, and goes on. That is no better than a thread that dies.
+func TestCrashVerdictsOfPythonCallbacks(t *testing.T) {
+	tier.NeedsProgram(t, "python3")
+	programs := buildPrograms(t, findPython)
+	places := []string{"timer"}
+	if tier.SlowRuns() {
+		places = append(places, "timers", "protocol", "stream", "executor", "done", "thread", "process")
+	}
+	for _, place := range places {
+		t.Run(place, func(t *testing.T) {
+			t.Parallel()
+			command := python + "callbacks.py " + place
+			way{command + " assertion", damaged, "AssertionError: the election timed out twice"}.check(t, programs, underLoad)
+			way{command + " broken", harmless, ""}.check(t, programs, underLoad)
+			way{command + " caught", harmless, ""}.check(t, programs, underLoad)
+		})
+	}
+	way{python + "callbacks.py timer deposed", harmless, ""}.check(t, programs, underLoad)
+}
+
 // An exit is a violation whatever has become of its report. Without an exit, a report that can't be read decides nothing.
 func TestCrashVerdictsWithDamagedLogs(t *testing.T) {
 	const truncated = `printf "Exception in thread applier:\nTraceback (most recent call last):\n  File " >&2`

@@ -23,7 +23,7 @@ const (
 )
 
 var (
-	threadHeading = regexp.MustCompile(`Exception in thread(?: ".*?")? ?|Exception \w+ during processing of request from|Task exception was never retrieved`)
+	threadHeading = regexp.MustCompile(`Exception in thread(?: ".*?")? ?|Exception \w+ during processing of request from|Task exception was never retrieved|` + PythonTask.String())
 	// Unbuffered Python writes a line in several pieces. handlerDebris matches those of socketserver's heading, and connectionType the
 	// exceptions that are still recognized among other pieces. The parenthesis is that of a constructor call in a line of source code.
 	handlerDebris  = regexp.MustCompile(`^(?: *(?:-{40}|\('[^']*'(?:, \d+)+\)))+`)
@@ -34,9 +34,6 @@ var (
 
 // Interrupts reports whether a line of another thread's report arrives before a report is complete. The report may be empty.
 func Interrupts(report []string, line string) bool {
-	if !strings.Contains(line, "xception") { // that saves matching nearly all lines
-		return false
-	}
 	headings := len(threadHeading.FindAllString(line, 2))
 	if len(report) == 0 {
 		return headings > 1

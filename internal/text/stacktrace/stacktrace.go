@@ -11,10 +11,22 @@ import (
 var (
 	JavaThread    = regexp.MustCompile(`^(?:Exception in thread ".*?"(?: |$))+(.*)`)
 	PythonThread  = regexp.MustCompile(`^Exception in thread [^"].*:$`)
-	PythonTask    = regexp.MustCompile(`\bTask exception was never retrieved$`)
 	PythonHandler = regexp.MustCompile(`^-*Exception (?:occurred|happened) during processing of request from`)
 	RustPanic     = regexp.MustCompile(`^thread '.*?'(?: \(\d+\))? panicked at (?:'(.*)', \S+|.*)$`)
 )
+
+// PythonTask matches the line with which Python's library logs an exception that a task, a callback, or a worker hasn't caught. A future
+// may hold an exception on purpose, such as "not the leader", so only a failed assertion counts there.
+var PythonTask = regexp.MustCompile(strings.Join([]string{
+	`\bTask exception was never retrieved$`,
+	`\bException in callback \S.*[)>](?: at .+:\d+)?$`,
+	`\bUnhandled exception in client_connected_cb$`,
+	`\bFatal error: protocol\.\w+\(\) call failed\.$`,
+	`^future: <\w*Future finished exception=AssertionError\(.*`,
+	`\bexception calling callback for <Future .*`,
+	`^Exception ignored in thread started by.*`,
+	`^Process \w*Process-[\d:]+:$`,
+}, "|"))
 
 // maxGap is how many unrelated lines may interrupt a report.
 const maxGap = 10
