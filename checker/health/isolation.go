@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -64,7 +64,7 @@ func certainlyCut(h *history.History, f *history.Fault) period {
 
 // add takes the next operation in the order of calls.
 func (in *isolation) add(op *history.Op) {
-	if op.Result.Outcome != history.OK || !changesData(op) {
+	if op.Result.Outcome != history.OK || !certificate.Wrote(&op.Request, &op.Result) {
 		return
 	}
 	for ; in.begun < len(in.all) && in.all[in.begun].from < op.Call; in.begun++ {
@@ -78,16 +78,11 @@ func (in *isolation) add(op *history.Op) {
 	}
 }
 
-func changesData(op *history.Op) bool {
-	kind := op.Request.Kind
-	return kind == history.Put || kind == history.Append || kind == history.CAS && op.Result.Succeeded
-}
-
-// judge files an entry for each partition that leaked, one for the first that may only have been bypassed, and one for all that held.
+// judge files an entry for each partition that leaked, and one for all that held. Whether a member has replicated its writes around the
+// partition, or only forwarded them, it wasn't cut off. If it has needed nobody, the checks of the data find the split brain.
 func (in *isolation) judge(f *check.Findings) {
 	const name = "partitions-held"
-	held, leaks, bypassed, unhindered := 0, 0, false, in.hinderedNobody()
-	hint := " (try --net)"
+	held, hint := 0, " (try --net)"
 	if in.h.Meta.Simulated { // the flag only applies in real time
 		hint = ""
 	}
@@ -98,19 +93,9 @@ func (in *isolation) judge(f *check.Findings) {
 			continue
 		}
 		node := p.cutOff[i]
-		writes, when := verdict.Count(p.writes[node], "write"), in.h.When(p.Active)
-		entry := history.Coverage{Fault: p.Name, Name: name, Node: node, At: p.Start, Needed: 1}
-		switch leaked := unhindered || in.replicated(p, node); {
-		case leaked && leaks < verdict.Lines:
-			leaks++
-			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the partition%s, or it needs no quorum",
-				node, writes, when, hint)
-			f.Need(name, entry)
-		case !leaked && !bypassed:
-			bypassed, entry.Optional = true, true
-			entry.Gap = fmt.Sprintf("%s acknowledged %s during its partition at %s: it may forward them around the partition%s", node, writes, when, hint)
-			f.Need(name, entry)
-		}
+		gap := fmt.Sprintf("%s acknowledged %s during its partition at %s: its traffic bypasses the partition%s, or it needs no quorum",
+			node, verdict.Count(p.writes[node], "write"), in.h.When(p.Active), hint)
+		f.Need(name, history.Coverage{Fault: p.Name, Name: name, Node: node, At: p.Start, Needed: 1, Gap: gap})
 	}
 	if held > 0 {
 		f.Need(name, history.Coverage{Fault: "partition", Name: name, Needed: held, Got: held})
@@ -118,41 +103,3 @@ func (in *isolation) judge(f *check.Findings) {
 }
 
 func (p *partition) keptWriting(node history.NodeID) bool { return p.writes[node] >= leakedWrites }
-
-// hinderedNobody reports whether each member was cut off at some time, and no partition held. The leader was among them, even if nothing
-// shows which member that was.
-func (in *isolation) hinderedNobody() bool {
-	spared := in.h.Meta.Nodes
-	for _, p := range in.all {
-		if p.LeaderBefore != "" || !slices.ContainsFunc(p.cutOff, p.keptWriting) {
-			return false
-		}
-		spared = without(spared, p.cutOff)
-	}
-	return len(spared) == 0
-}
-
-// replicated reports whether forwarding to a leader on the other side can't explain a member's writes.
-func (in *isolation) replicated(p *partition, node history.NodeID) bool {
-	h := in.h
-	if 2*len(p.cutOff) >= len(h.Meta.Nodes) {
-		return true
-	}
-	const pollLag = time.Second
-	leadsOutside := func(s history.Status) bool { return s.Leader == s.Node && !slices.Contains(p.cutOff, s.Node) }
-	if slices.Contains(p.cutOff, p.LeaderBefore) && !slices.ContainsFunc(h.StatusesBetween(p.from, p.to+pollLag), leadsOutside) {
-		return true
-	}
-	if p.Shape != "isolate" && !p.Does(history.Splits) { // it may still receive entries
-		return false
-	}
-	var applied uint64 // by any member, once the entries from before the cut have had their time
-	for _, s := range h.StatusesBetween(p.from, p.to) {
-		if s.At < p.from+pollLag {
-			applied = max(applied, s.Applied)
-		} else if s.Node == node && applied > 0 && s.Applied > applied {
-			return true
-		}
-	}
-	return false
-}

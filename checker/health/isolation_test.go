@@ -31,28 +31,15 @@ func partitioned() *history.History {
 
 func TestLeakingPartitions(t *testing.T) {
 	const s = time.Second
-	follower := func(shape string, applied uint64) func(*history.History) {
-		return func(h *history.History) {
-			h.Faults[0].LeaderBefore, h.Faults[0].Shape = "n2", shape
-			h.Statuses = []history.Status{{At: 2500 * time.Millisecond, Node: "n2", Applied: 7}, {At: 6 * s, Node: "n1", Applied: applied}}
-		}
-	}
 	beside := func(effect history.Effect, from, to time.Duration) func(*history.History) {
 		return func(h *history.History) {
 			h.Faults = append(h.Faults, history.Fault{ID: 1, Effects: []history.Effect{effect}, Start: from, Heal: to, End: to})
 		}
 	}
-	inTurn := func(h *history.History) {
-		h.Faults[0].LeaderBefore = ""
-		for i, node := range h.Meta.Nodes[1:] {
-			later, f := time.Duration(i+1)*10*s, h.Faults[0]
-			f.ID, f.Nodes = i+1, []history.NodeID{node}
-			f.Start, f.Active, f.Heal, f.End = f.Start+later, f.Active+later, f.Heal+later, f.End+later
-			h.Faults = append(h.Faults, f)
-			for _, op := range h.Ops[:3] {
-				op.ID, op.Node, op.Call, op.Return = len(h.Ops), node, op.Call+later, op.Return+later
-				h.Ops = append(h.Ops, op)
-			}
+	inTransactions := func(h *history.History) {
+		for i := range h.Ops {
+			op := &h.Ops[i]
+			op.Request, op.Result.Succeeded = history.Request{Kind: history.Txn, Then: []history.Request{op.Request}}, true
 		}
 	}
 	for name, c := range map[string]struct {
@@ -61,12 +48,10 @@ func TestLeakingPartitions(t *testing.T) {
 	}{
 		"the leader goes on":             {func(*history.History) {}, "blocking"},
 		"all members are isolated":       {func(h *history.History) { h.Faults[0].Nodes, h.Faults[0].LeaderBefore = h.Meta.Nodes, "" }, "blocking"},
-		"each member goes on in turn":    {inTurn, "blocking"},
-		"an unknown member goes on":      {func(h *history.History) { h.Faults[0].LeaderBefore = "" }, "optional"},
-		"a follower gets new entries":    {follower("isolate", 8), "blocking"},
-		"a follower may forward":         {follower("isolate", 7), "optional"},
-		"a follower may still receive":   {follower("one-way-out", 8), "optional"},
-		"a deposed leader may forward":   {func(h *history.History) { h.Statuses = []history.Status{{At: 3 * s, Node: "n2", Leader: "n2"}} }, "optional"},
+		"an unknown member goes on":      {func(h *history.History) { h.Faults[0].LeaderBefore = "" }, "blocking"},
+		"a follower goes on":             {func(h *history.History) { h.Faults[0].LeaderBefore = "n2" }, "blocking"},
+		"a deposed leader goes on":       {func(h *history.History) { h.Statuses = []history.Status{{At: 3 * s, Node: "n2", Leader: "n2"}} }, "blocking"},
+		"the writes are transactions":    {inTransactions, "blocking"},
 		"a write began before the cut":   {func(h *history.History) { h.Ops[0].Due, h.Ops[0].Call = s, s }, ""},
 		"a write ended after the heal":   {func(h *history.History) { h.Ops[2].Return = 8 * s }, ""},
 		"a write got no response":        {func(h *history.History) { h.Ops[2].Result.Outcome = history.Unknown }, ""},
