@@ -122,7 +122,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	j.spareStore(f)
 	j.missByErrors(f)
 	j.allowForOmission(f)
-	j.requireWholeScope(whole.Recording)
+	j.requireWholeScope(f.Recording, whole.Recording)
 	j.requireAllMembers(f.Statuses)
 	j.trimInterval(f.Recording)
 	if c.To > 0 {

@@ -2,6 +2,7 @@ package claims
 
 import (
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -73,7 +74,7 @@ func (c Claim) narrow(f Facts) Facts {
 }
 
 // requireWholeScope keeps a claim from being met by only a part of what it is about. whole is nil while the load runs.
-func (j *Judged) requireWholeScope(whole *latency.Recording) {
+func (j *Judged) requireWholeScope(part, whole *latency.Recording) {
 	const slack = 500 * time.Millisecond // a load may end with its last operation
 	switch {
 	case j.Verdict != Met || whole == nil:
@@ -81,7 +82,28 @@ func (j *Judged) requireWholeScope(whole *latency.Recording) {
 		j.inconclusive("the load ended after %s, before the end of the time window", ShowDuration(whole.Length))
 	case j.Member != "" && j.Metric.PerOp && whole.LeftShare() > errorShare:
 		j.inconclusive("%s operations were never sent, and some may have been meant for %s", Thousands(whole.LeftCount()), j.Member)
+	case j.Member != "" && j.Metric.Unit == Share:
+		if seconds := longestLull(part.Flow(j.Op, j.Phase)); seconds > 0 {
+			j.inconclusive("%s got no requests for %d s, so its availability in that time is unknown", j.Member, seconds)
+		}
 	}
+}
+
+// longestLull returns the most seconds in a row in which nothing was due, or 0 if random arrivals can explain them. A member gets no
+// requests while its load is held back, or while its clients stay with another leader.
+func longestLull(flow latency.Flow) (longest int) {
+	lull := 0
+	for _, due := range flow.Due {
+		if lull++; due > 0 {
+			lull = 0
+		}
+		longest = max(longest, lull)
+	}
+	expected := flow.Whole().Due / float64(max(1, len(flow.Due)-longest)) * float64(longest)
+	if expected <= maxDeviations*math.Sqrt(expected) {
+		return 0
+	}
+	return longest
 }
 
 // requireAllMembers keeps a claim about resource usage from being met without a member that was up, but never reported any.

@@ -43,7 +43,7 @@ func measure(h *history.History, windows ...Window) *Meter {
 // like the warm-up. The zero value is the whole load.
 type Window struct {
 	From, To time.Duration
-	// Member limits it to the operations whose last attempt went to one member; "" = all.
+	// Member limits it to the attempts that one member got; "" = all.
 	Member history.NodeID
 }
 
@@ -66,6 +66,7 @@ type timing struct {
 	kind           history.Kind
 	outcome        history.Outcome
 	stage          history.Stage
+	earlier        bool // it is an attempt before the operation's last one, and only counts for its member
 }
 
 // NewMeter returns a meter for a history's whole load, and for some parts of it.
@@ -117,12 +118,20 @@ func (m *Meter) Add(piece *history.Piece) {
 		for _, p := range m.all {
 			p.pace(t, op.Process)
 		}
-		if !m.place(t) {
-			m.waiting = append(m.waiting, t)
+		m.placeOrKeep(t)
+		for _, node := range refusers(op) {
+			t.node, t.outcome, t.earlier = node, history.Fail, true
+			m.placeOrKeep(t)
 		}
 	}
 	for i := 0; m.running && i < len(m.all); i++ {
 		m.all[i].fitSoFar(piece.Until)
+	}
+}
+
+func (m *Meter) placeOrKeep(t timing) {
+	if !m.place(t) {
+		m.waiting = append(m.waiting, t)
 	}
 }
 

@@ -1,6 +1,7 @@
 package latency
 
 import (
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -10,7 +11,7 @@ import (
 // out operations that were never sent, because the history doesn't say which member they were meant for.
 type Member struct {
 	Node history.NodeID
-	Sent int64 // operations of the load, whatever their outcome
+	Sent int64 // attempts that it got during the load, whatever their outcome
 	// Quiet and Faulty are its operations in those phases.
 	Quiet, Faulty Share
 }
@@ -34,7 +35,22 @@ func membersOf(meta *history.Meta) (all []Member) {
 	return all
 }
 
-// add counts an operation of the load.
+// refusers returns the members that refused a connection before an operation's last attempt. Each counts once, however often it was tried.
+// A member that answers with a redirect or with "not the leader" works as designed, so that attempt is neither a success nor an error.
+func refusers(op *history.Op) (nodes []history.NodeID) {
+	if op.Result.Said == nil {
+		return nil
+	}
+	for _, a := range op.Result.Said.Earlier {
+		counted := slices.Contains(nodes, a.Node) || a.Node == op.Answerer() && op.Result.Outcome != history.OK
+		if history.NoConnection(a.Error) && !counted {
+			nodes = append(nodes, a.Node)
+		}
+	}
+	return nodes
+}
+
+// add counts an attempt during the load.
 func (m *Member) add(phase string, took time.Duration, outcome history.Outcome) {
 	m.Sent++
 	share := &m.Quiet

@@ -155,8 +155,13 @@ func (p *part) pace(t timing, process history.Process) {
 // add counts an operation of the load or the warm-up. The phases must reach beyond its return.
 func (p *part) add(t timing, phases []history.Phase) {
 	measured := p.measures(t)
+	for i := range p.members {
+		if m := &p.members[i]; measured && m.Node == t.node {
+			m.add(p.phaseOf(t, phases), t.ret-t.due, t.outcome)
+		}
+	}
 	switch {
-	case p.member != "" && t.node != p.member:
+	case p.member != "" && t.node != p.member, p.member == "" && t.earlier:
 	case p.meta.Untimed && measured:
 		p.counts[cell{phase: phaseNumber(""), kind: t.kind, outcome: t.outcome}]++
 	case p.meta.Untimed:
@@ -168,17 +173,22 @@ func (p *part) add(t timing, phases []history.Phase) {
 	}
 }
 
-// addDue counts an operation by when it was due. What lies outside the load belongs to its ends.
-func (p *part) addDue(t timing, phases []history.Phase) {
-	due := max(p.start, min(t.due, p.end-1))
-	phase := history.PhaseAt(phases, due)
-	if phase != Faulty && history.Disturbed(phases, due, t.ret) {
-		phase, p.crossed[p.second(due)] = Faulty, true
+// due returns when an operation was due. What lies outside the load belongs to its ends.
+func (p *part) due(t timing) time.Duration { return max(p.start, min(t.due, p.end-1)) }
+
+// phaseOf returns the phase in which an operation was due, or Faulty if a fault began while it waited.
+func (p *part) phaseOf(t timing, phases []history.Phase) string {
+	if history.Disturbed(phases, p.due(t), t.ret) {
+		return Faulty
 	}
-	for i := range p.members {
-		if m := &p.members[i]; m.Node == t.node {
-			m.add(phase, t.ret-t.due, t.outcome)
-		}
+	return history.PhaseAt(phases, p.due(t))
+}
+
+// addDue counts an operation by when it was due.
+func (p *part) addDue(t timing, phases []history.Phase) {
+	due, phase := p.due(t), p.phaseOf(t, phases)
+	if phase == Faulty && history.PhaseAt(phases, due) != Faulty {
+		p.crossed[p.second(due)] = true
 	}
 	at := cell{second: int32(p.second(due)), phase: phaseNumber(phase), kind: t.kind, outcome: t.outcome}
 	p.counts[at]++

@@ -46,22 +46,24 @@ func (k *Workloads) withFailover(dial clients.Dialler) clients.Dialler {
 
 // Do implements cluster.Client. While all members are down, it waits for one.
 func (f *failover) Do(ctx context.Context, req history.Request) history.Result {
+	var refused refusals
 	for {
-		refusal := f.clients[0].Do(ctx, req)
-		if !unconnected(&refusal) {
-			return refusal
+		own := f.clients[0].Do(ctx, req)
+		if !unconnected(&own) {
+			return leaders.WithAttempts(own, refused)
 		}
-		if result, sent := f.elsewhere(ctx, req); sent {
-			return leaders.WithAttempts(result, []history.Attempt{{Node: f.nodes[0], Error: refusal.Error}})
+		refused.add(cmp.Or(own.By, f.nodes[0]), own.Error)
+		if result, sent := f.elsewhere(ctx, req, &refused); sent {
+			return leaders.WithAttempts(result, refused)
 		}
 		if sleep.For(ctx, reconnectWait) != nil {
-			return refusal
+			return leaders.WithAttempts(own, refused[1:]) // the result itself stands for the first
 		}
 	}
 }
 
 // elsewhere sends a request to the first of the other members that accepts a connection.
-func (f *failover) elsewhere(ctx context.Context, req history.Request) (result history.Result, sent bool) {
+func (f *failover) elsewhere(ctx context.Context, req history.Request, refused *refusals) (result history.Result, sent bool) {
 	others, first := uint32(len(f.nodes)-1), f.detours.Add(1)
 	for n := range others {
 		i := 1 + (first+n)%others
@@ -69,12 +71,22 @@ func (f *failover) elsewhere(ctx context.Context, req history.Request) (result h
 			continue
 		}
 		result = f.clients[i].Do(ctx, req)
+		result.By = cmp.Or(result.By, f.nodes[i])
 		if !unconnected(&result) {
-			result.By = cmp.Or(result.By, f.nodes[i])
 			return result, true
 		}
+		refused.add(result.By, result.Error)
 	}
 	return result, false
+}
+
+// refusals has one attempt for each member that refused a request's connection, however often the client tried again.
+type refusals []history.Attempt
+
+func (r *refusals) add(node history.NodeID, reason string) {
+	if !slices.ContainsFunc(*r, func(a history.Attempt) bool { return a.Node == node }) {
+		*r = append(*r, history.Attempt{Node: node, Error: reason})
+	}
 }
 
 func unconnected(result *history.Result) bool {

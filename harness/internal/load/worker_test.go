@@ -3,6 +3,8 @@ package load
 import (
 	"context"
 	"sync"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -117,5 +119,32 @@ func TestFailoverSendsOnce(t *testing.T) {
 		if got := f.Do(t.Context(), history.Request{Kind: history.Put}); got.Error != first.Error {
 			t.Errorf("the request was sent again after %q", first.Error)
 		}
+	}
+}
+
+// While all members are down, each of them gets one attempt in the history.
+func TestFailoverRecordsEveryRefusal(t *testing.T) {
+	for back, want := range map[history.NodeID]string{"n1": "n1 n2 n3", "n3": "n1 n2 n3", "": "n2 n3"} {
+		synctest.Test(t, func(t *testing.T) {
+			f, began := &failover{gates: &live.Gates{}, nodes: []history.NodeID{"n1", "n2", "n3"}}, time.Now()
+			for _, node := range f.nodes {
+				f.clients = append(f.clients, answering(func(history.Request) history.Result {
+					if node == back && time.Since(began) > time.Second {
+						return history.Result{Outcome: history.OK}
+					}
+					return history.Result{Outcome: history.Fail, Error: history.NotConnected}
+				}))
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+			defer cancel()
+			var got []string
+			for _, a := range f.Do(ctx, history.Request{Kind: history.Put}).Said.Earlier {
+				got = append(got, string(a.Node))
+			}
+			slices.Sort(got)
+			if strings.Join(got, " ") != want {
+				t.Errorf("if %q returns, the earlier attempts are at %v, want %s", back, got, want)
+			}
+		})
 	}
 }
