@@ -66,6 +66,13 @@ func (op *Op) IsStep() bool {
 	return op.Request.Step && op.Result.Outcome == OK && !committed
 }
 
+// Conflicted reports whether the store answered that the operation's comparison failed, so that it wrote nothing. That is no error, but
+// it doesn't show that the store accepts writes: a member may have decided it alone, by a stale read.
+func (op *Op) Conflicted() bool {
+	lost := op.Result.Outcome == OK && !op.Result.Succeeded && (op.Request.Kind == CAS || len(op.Request.If) > 0)
+	return lost && Request{Kind: Txn, Else: op.Request.Else}.ReadOnly()
+}
+
 // Name is how a sentence speaks of the operation: "op 24 (get by client 0 at n1)".
 func (op *Op) Name() string {
 	if op.Node == "" {

@@ -72,7 +72,7 @@ type service struct {
 
 func (f *outageFinder) add(op *Op) {
 	call := max(op.Call, f.reached) // during a load, one that takes longer than its timeout is added late
-	write := !op.Request.ReadOnly() && !op.Result.Aborted
+	write := !op.Request.ReadOnly() && !op.Conflicted()
 	e := edge{at: max(op.Return, call+1), took: op.Return - op.Call, node: op.Node, ok: op.Result.Outcome == OK, write: write}
 	f.edges = append(f.edges, e)
 	e.at, e.isCall = call, true

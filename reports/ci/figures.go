@@ -24,7 +24,7 @@ func figuresOf(s *summary.Summary) (all []figure) {
 	others := slices.DeleteFunc(d.MetricNames(), func(name string) bool { return slices.Contains(claimed, name) })
 	for i, name := range slices.Concat(claimed, others) {
 		c, _ := claims.ParseName(name) // the names are canonical
-		duplicate := slices.Contains(latency.Groups, c.Op) && len(latency.Included(c.Op, s.Latency.Ops)) == 1
+		duplicate := slices.Contains(latency.Groups, c.Op) && len(latency.Included(c.Op, s.Latency.Ops)) == 1 && !s.Latency.OmitsConflicts(c.Op)
 		if quantity, known := d.Measure(name); known && (i < len(claimed) || !duplicate) {
 			all = append(all, figure{c, quantity, i < len(claimed)})
 		}

@@ -100,6 +100,9 @@ func Figures(f Facts, stated []Claim) map[string]units.Quantity {
 			if ops == "" {
 				continue
 			}
+			if f.Recording.OmitsConflicts(c.Op) {
+				ops += " without conflicts"
+			}
 			if measuredAs[ops] == "" {
 				measuredAs[ops] = c.Op
 				clear(f.histograms) // they are large

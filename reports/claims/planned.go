@@ -15,7 +15,7 @@ const maxDeviations = 4.5
 
 // plannedRate returns the average rate that was asked for in some seconds, or 0 if any part of it is unknown.
 func (j *Judged) plannedRate(f Facts, seconds []int) (rate float64) {
-	if f.Planned == nil || !f.Recording.Open {
+	if f.Planned == nil || !f.Recording.Open || f.Recording.OmitsConflicts(j.Op) {
 		return 0
 	}
 	ops := latency.Included(j.Op, f.Recording.Ops)

@@ -63,10 +63,10 @@ func (r *Recording) rowsOf(second int, due []*countRow) (rows []countRow) {
 		}
 		return &rows[i]
 	}
-	for op, of := range r.answers {
+	for c, of := range r.answers {
 		for phase := 0; second < len(of.seconds) && phase < len(phaseNames); phase++ {
 			if n := of.seconds[second][phase]; n > 0 {
-				rowOf(phaseNames[phase], op).answered = n
+				rowOf(phaseNames[phase], c.kind.Label()).answered += n
 			}
 		}
 	}

@@ -1,8 +1,13 @@
 package latency
 
-import "github.com/whitewater-kv/whitewater/history"
+import (
+	"slices"
 
-// Reads and Writes are groups of operations that can stand wherever All can. Every transaction counts as a write.
+	"github.com/whitewater-kv/whitewater/history"
+)
+
+// Reads and Writes are groups of operations that can stand wherever All can. Every transaction counts as a write, but an operation
+// that [history.Op.Conflicted] is in neither group.
 const (
 	Reads  = "reads"
 	Writes = "writes"
@@ -17,6 +22,16 @@ func Includes(selector, op string) bool {
 		return readOnly[op] == (selector == Reads)
 	}
 	return selector == "" || selector == All || selector == op
+}
+
+// selects is like Includes for a single operation, which may have conflicted.
+func selects(selector, op string, conflicted bool) bool {
+	return Includes(selector, op) && !(conflicted && selector == Writes)
+}
+
+// OmitsConflicts reports whether a selector chooses fewer of the recording's operations than the kinds that it includes.
+func (r *Recording) OmitsConflicts(selector string) bool {
+	return selector == Writes && slices.ContainsFunc(r.totals, func(s Slice) bool { return s.conflicted })
 }
 
 // Included returns those of the operations that a selector includes.

@@ -68,7 +68,9 @@ type Slice struct {
 	Whole   bool // the whole second belongs to the load
 	Count   int64
 	Clipped int64 // latencies beyond the histogram's range, recorded at its limit
-	faces   [2]packed
+
+	faces      [2]packed
+	conflicted bool // its operations succeeded without writing; they have slices of their own
 }
 
 // Recording is a run's load, measured. Warm-up, final reads and the nemesis's own probes are not in it.
@@ -91,11 +93,11 @@ type Recording struct {
 	Unsent  []int64    // by second: due, and still waiting for their client when the load ended
 	Members []Member   // only of a whole load that has ended
 
-	totals  []Slice             // the sums over all seconds
-	crossed map[int]bool        // seconds of one phase in which an operation of another was due: it waited while a fault began
-	answers map[string]*answers // by operation
-	unsent  []unsent            // ordered by second
-	inTime  int64               // operations of the load that ended before it did
+	totals  []Slice      // the sums over all seconds
+	crossed map[int]bool // seconds of one phase in which an operation of another was due: it waited while a fault began
+	answers map[class]*answers
+	unsent  []unsent // ordered by second
+	inTime  int64    // operations of the load that ended before it did
 }
 
 // Ended counts the operations that ended in one second of the load, whatever second they were due in. Those that were
@@ -131,7 +133,7 @@ var Waited = []history.Outcome{history.OK, history.Unknown}
 
 // Match reports whether the filter chooses a slice.
 func (f Filter) Match(s *Slice) bool {
-	if !Includes(f.Op, s.Op) || f.Phase != "" && f.Phase != All && f.Phase != s.Phase {
+	if !selects(f.Op, s.Op, s.conflicted) || f.Phase != "" && f.Phase != All && f.Phase != s.Phase {
 		return false
 	}
 	if all := f.Phase == "" || f.Phase == All; f.FullOnly && !s.Full && !(all && s.Whole) {
@@ -190,8 +192,8 @@ func (r *Recording) Rate(op, phase string) float64 {
 
 // Ends is how many operations ended in a phase with one of the outcomes, whenever they were due.
 func (r *Recording) Ends(op, phase string, outcomes ...history.Outcome) (sum int64) {
-	for name, a := range r.answers {
-		if !Includes(op, name) {
+	for c, a := range r.answers {
+		if !selects(op, c.kind.Label(), c.conflicted) {
 			continue
 		}
 		for of, n := range a.phases {
@@ -207,8 +209,8 @@ func (r *Recording) Ends(op, phase string, outcomes ...history.Outcome) (sum int
 
 // Answered is the number of OK answers that came in a second of the load, whenever the operations were due.
 func (r *Recording) Answered(op string, second int) (sum int64) {
-	for name, a := range r.answers {
-		if Includes(op, name) && second < len(a.seconds) {
+	for c, a := range r.answers {
+		if selects(op, c.kind.Label(), c.conflicted) && second < len(a.seconds) {
 			for _, n := range a.seconds[second] {
 				sum += n
 			}
@@ -349,7 +351,15 @@ func Buckets(of []*Slice, face Face, each func(ns, count int64)) {
 
 func compareSlices(a, b Slice) int {
 	return cmp.Or(cmp.Compare(a.Second, b.Second), cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Op, b.Op),
-		cmp.Compare(a.Outcome, b.Outcome))
+		cmp.Compare(a.Outcome, b.Outcome), cmp.Compare(a.rank(), b.rank()))
+}
+
+// rank orders conflicts after the other successes.
+func (s Slice) rank() int {
+	if s.conflicted {
+		return 1
+	}
+	return 0
 }
 
 // MergeSlice adds a slice's durations, read from one face.

@@ -63,10 +63,16 @@ type Meter struct {
 type timing struct {
 	due, call, ret time.Duration
 	node           history.NodeID
-	kind           history.Kind
+	class          class
 	outcome        history.Outcome
 	stage          history.Stage
 	earlier        bool // it is an attempt before the operation's last one, and only counts for its member
+}
+
+// class is what a selector needs to know about an operation.
+type class struct {
+	kind       history.Kind
+	conflicted bool
 }
 
 // NewMeter returns a meter for a history's whole load, and for some parts of it.
@@ -114,13 +120,16 @@ func (m *Meter) Add(piece *history.Piece) {
 		if op = m.joiner.Join(op); op == nil || op.Stage != history.Load && op.Stage != history.Warmup {
 			continue
 		}
-		t := timing{due: op.Due, call: op.Call, ret: op.Return, node: op.Answerer(), kind: op.Request.Kind, outcome: op.Result.Outcome, stage: op.Stage}
+		t := timing{
+			due: op.Due, call: op.Call, ret: op.Return, node: op.Answerer(),
+			class: class{op.Request.Kind, op.Conflicted()}, outcome: op.Result.Outcome, stage: op.Stage,
+		}
 		for _, p := range m.all {
 			p.pace(t, op.Process)
 		}
 		m.placeOrKeep(t)
 		for _, node := range refusers(op) {
-			t.node, t.outcome, t.earlier = node, history.Fail, true
+			t.node, t.outcome, t.class.conflicted, t.earlier = node, history.Fail, false, true
 			m.placeOrKeep(t)
 		}
 	}

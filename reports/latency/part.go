@@ -38,7 +38,7 @@ type part struct {
 	crossed   map[int]bool
 	members   []Member // nil = they aren't measured apart
 	ended     []Ended
-	answers   [256]*answers
+	answers   map[class]*answers
 	mix       [256]int64 // of what was under way during the load
 
 	ops, inTime         int64
@@ -51,7 +51,7 @@ type part struct {
 type cell struct {
 	second  int32
 	phase   uint16 // one of phaseNames
-	kind    history.Kind
+	class   class
 	outcome history.Outcome
 }
 
@@ -69,7 +69,7 @@ func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packe
 	p := &part{
 		meta: meta, windowed: w.From != 0 || w.To != 0, member: w.Member,
 		start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
-		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{},
+		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{}, answers: map[class]*answers{},
 		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]*time.Duration{},
 	}
 	if p.member != "" { // the history doesn't say for which member they were meant
@@ -163,7 +163,7 @@ func (p *part) add(t timing, phases []history.Phase) {
 	switch {
 	case p.member != "" && t.node != p.member, p.member == "" && t.earlier:
 	case p.meta.Untimed && measured:
-		p.counts[cell{phase: phaseNumber(""), kind: t.kind, outcome: t.outcome}]++
+		p.counts[cell{phase: phaseNumber(""), class: t.class, outcome: t.outcome}]++
 	case p.meta.Untimed:
 	case measured:
 		p.addDue(t, phases)
@@ -190,7 +190,7 @@ func (p *part) addDue(t timing, phases []history.Phase) {
 	if phase == Faulty && history.PhaseAt(phases, due) != Faulty {
 		p.crossed[p.second(due)] = true
 	}
-	at := cell{second: int32(p.second(due)), phase: phaseNumber(phase), kind: t.kind, outcome: t.outcome}
+	at := cell{second: int32(p.second(due)), phase: phaseNumber(phase), class: t.class, outcome: t.outcome}
 	p.counts[at]++
 	l := p.latenciesOf(at)
 	if len(l.fresh) == 0 {
@@ -213,14 +213,15 @@ func (p *part) addDue(t timing, phases []history.Phase) {
 
 // addEnded counts an operation by when it ended.
 func (p *part) addEnded(t timing, phases []history.Phase) {
-	p.mix[t.kind]++
+	p.mix[t.class.kind]++
 	if t.ret < p.start || t.ret >= p.end {
 		return
 	}
-	if p.answers[t.kind] == nil {
-		p.answers[t.kind] = &answers{}
+	of, second := p.answers[t.class], p.second(t.ret)
+	if of == nil {
+		of = &answers{}
+		p.answers[t.class] = of
 	}
-	of, second := p.answers[t.kind], p.second(t.ret)
 	phase := phaseNumber(history.PhaseAt(phases, t.ret))
 	of.phases[phase][min(t.outcome, history.Fail)]++
 	p.ended = atLeast(p.ended, second+1)

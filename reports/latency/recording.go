@@ -27,15 +27,11 @@ func (p *part) recording(end time.Duration, phases []history.Phase) *Recording {
 		return r
 	}
 	r.Ended, r.inTime = atLeast(p.ended, r.seconds())[:r.seconds()], p.inTime
-	r.answers = map[string]*answers{}
+	r.answers = maps.Clone(p.answers)
 	mix := map[string]int64{}
 	for kind := range history.Kinds {
-		name := kind.Label()
-		if p.answers[kind] != nil {
-			r.answers[name] = p.answers[kind]
-		}
 		if p.mix[kind] > 0 {
-			mix[name] += p.mix[kind]
+			mix[kind.Label()] += p.mix[kind]
 		}
 	}
 	r.Unsent = append(r.Unsent, p.unsent[:min(r.seconds(), len(p.unsent))]...)
@@ -58,8 +54,8 @@ func (p *part) slices(r *Recording, cut bool) []Slice {
 			break
 		}
 		s := Slice{
-			Second: second, Phase: phase, Op: at.kind.Label(), Outcome: at.outcome, Count: p.counts[at],
-			Full: r.full(phase, second), Whole: r.full(All, second),
+			Second: second, Phase: phase, Op: at.class.kind.Label(), Outcome: at.outcome, Count: p.counts[at],
+			Full: r.full(phase, second), Whole: r.full(All, second), conflicted: at.class.conflicted,
 		}
 		step := p.stepOf(at)
 		if i > 0 && step.second > cells[i-1].second {
@@ -78,7 +74,7 @@ func (p *part) slices(r *Recording, cut bool) []Slice {
 func totals(all []Slice, pack *packer) (sums []Slice) {
 	alike := map[Slice][]*Slice{}
 	for i := range all {
-		kind := Slice{Phase: all[i].Phase, Op: all[i].Op, Outcome: all[i].Outcome}
+		kind := Slice{Phase: all[i].Phase, Op: all[i].Op, Outcome: all[i].Outcome, conflicted: all[i].conflicted}
 		alike[kind] = append(alike[kind], &all[i])
 	}
 	for sum, list := range alike {

@@ -74,7 +74,7 @@ func countRows(sent []Slice, left []unsent) []*countRow {
 	for _, s := range sent {
 		switch row := at(s.Second, s.Phase, s.Op); s.Outcome {
 		case history.OK:
-			row.ok = s.Count
+			row.ok += s.Count
 		case history.Fail:
 			row.fail = s.Count
 		default:

@@ -18,6 +18,7 @@ func (d Document) derive(c claims.Claim) (value float64, atLeast, known bool) {
 		counted, _ := work.Find(m.Name) // the parser has found it
 		value, known = d.Work.Value(counted)
 	case d.Work != nil: // its times are simulated
+	case c.Op == latency.Writes && d.Yield.Conflicts > d.Yield.Retries: // the other fields count conflicts among their operations
 	case m.Name == "rate":
 		value, known = d.deriveRate(c)
 	case m.PerOp && m.Unit == claims.Duration:

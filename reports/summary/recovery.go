@@ -79,12 +79,12 @@ func (t *faultTally) add(op *history.Op) {
 	if len(t.faults) == 0 {
 		return
 	}
-	write := !op.Request.ReadOnly()
+	write := !op.Request.ReadOnly() && !op.Conflicted()
 	t.hasWrites = t.hasWrites || write
 	if op.Result.Outcome != history.OK {
 		return
 	}
-	if t.any.Add(op.Call, op.Return); write && !op.Result.Aborted {
+	if t.any.Add(op.Call, op.Return); write {
 		t.writes.Add(op.Call, op.Return)
 		term := op.Result.Header.Term
 		if first, seen := t.firstWrites[term]; !seen || op.Return < first {

@@ -74,7 +74,7 @@ type writeTally struct {
 }
 
 func (w *writeTally) addOp(op *history.Op, answered bool) {
-	if op.Request.ReadOnly() || op.Result.Aborted {
+	if op.Request.ReadOnly() || op.Conflicted() {
 		return
 	}
 	if w.sent = true; answered {
