@@ -93,7 +93,7 @@ func downtimeOf(f *history.Fault, node history.NodeID) Span {
 	return Span{f.Start, f.Heal}
 }
 
-// nextHindrance returns the first moment, from healed on, at which another fault hinders a member.
+// nextHindrance returns the first moment, from healed on, at which another fault hinders a member, or the leader that it catches up from.
 func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, healed time.Duration) time.Duration {
 	next := history.Forever
 	for i := range h.Faults {
@@ -101,7 +101,8 @@ func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, 
 		if f.ID == own.ID || f.Start >= next || verdict.FaultEnd(*f) <= healed {
 			continue
 		}
-		if slices.Contains(f.Nodes, node) && hinders(f) && !f.Does(history.Slows) { // a slow member still catches up
+		hitsLeader := f.Start >= healed && slices.Contains(f.Nodes, f.LeaderBefore)
+		if (slices.Contains(f.Nodes, node) || hitsLeader) && hinders(f) && !f.Does(history.Slows) { // a slow member still catches up
 			next = max(f.Start, healed)
 		}
 	}

@@ -26,11 +26,11 @@ func ShowFailover(faults ...Fault) string {
 // failover returns the bounds of the failover time of the fault at index i.
 func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
-	if !allowsFailover(h, f) {
+	if !s.allowsFailover(h, f) {
 		return 0, 0
 	}
 	struck := leaderStruck(h, &f.Fault)
-	next, leaderlessUntil := s.successor(h, i, struck.From)
+	next, leaderlessUntil := s.successor(h, i, Span{struck.From, t.supersededAt(i)})
 	switch {
 	case next.Node == "" && leaderlessUntil > struck.To:
 		return leaderlessUntil - struck.To, Never
@@ -46,15 +46,19 @@ func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, t
 	return max(0, elected-struck.To), served - struck.From
 }
 
-// allowsFailover reports whether a fault hindered the leader, and left enough members to elect another one.
-func allowsFailover(h *history.History, f *Fault) bool {
+// allowsFailover reports whether a fault hindered the leader, and left enough members to elect another one. It didn't if an earlier fault
+// had already taken out that leader.
+func (s *Summary) allowsFailover(h *history.History, f *Fault) bool {
+	replacing := slices.ContainsFunc(s.Faults, func(earlier Fault) bool {
+		return earlier.LeaderBefore == f.LeaderBefore && earlier.Start < f.Start && f.Start < earlier.Start+earlier.Failover
+	})
 	keepsQuorum := 2*downWithLeader(&f.Fault) < len(h.Meta.Nodes)
-	return f.TookEffect && hinders(&f.Fault) && slices.Contains(f.Nodes, f.LeaderBefore) && keepsQuorum
+	return f.TookEffect && hinders(&f.Fault) && slices.Contains(f.Nodes, f.LeaderBefore) && keepsQuorum && !replacing
 }
 
 // withoutSuccessor returns for how long a fault kept the leader from serving, if nobody took over until it was healed; otherwise 0.
 func (s *Summary) withoutSuccessor(h *history.History, f *Fault) time.Duration {
-	if f.Failover != 0 || len(f.Downtimes) > 0 || len(s.knownLeaders()) == 0 || !allowsFailover(h, f) {
+	if f.Failover != 0 || len(f.Downtimes) > 0 || len(s.knownLeaders()) == 0 || !s.allowsFailover(h, f) {
 		return 0
 	}
 	struck := leaderStruck(h, &f.Fault).To
@@ -155,9 +159,9 @@ func downWithLeader(f *history.Fault) (n int) {
 }
 
 // successor returns the leader that took over because of the fault at index i. If there was none, and the old one didn't return either,
-// it returns until when that was observed.
-func (s *Summary) successor(h *history.History, i int, struck time.Duration) (next Leader, leaderlessUntil time.Duration) {
-	f := &s.Faults[i]
+// it returns until when that was observed. own is the time in which an election can be the fault's doing.
+func (s *Summary) successor(h *history.History, i int, own Span) (next Leader, leaderlessUntil time.Duration) {
+	f, struck := &s.Faults[i], own.From
 	isNew := func(l Leader) bool {
 		return l.Term > f.TermBefore || l.Node != f.LeaderBefore && l.Term == f.TermBefore
 	}
@@ -165,7 +169,7 @@ func (s *Summary) successor(h *history.History, i int, struck time.Duration) (ne
 	until := max(f.Over()+pollMargin, f.Start+f.FirstOK)
 	var gap Span
 	for _, span := range s.Leaderless {
-		if span.To > struck && span.From < f.Over()+pollMargin {
+		if span.To > struck && span.From < min(f.Over()+pollMargin, own.To) {
 			gap, until = span, max(until, span.To)
 			break
 		}
@@ -182,7 +186,7 @@ func (s *Summary) successor(h *history.History, i int, struck time.Duration) (ne
 		if found.Node != "" && isNew(found) && found.At > struck { // the later fault may have hit it before any poll saw it
 			next = found
 		}
-		if next.Node != "" || later.Start >= f.Over() {
+		if next.Node != "" || later.Start >= min(f.Over(), own.To) {
 			until, observed = later.Start, later.Start
 			break
 		}

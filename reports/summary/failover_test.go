@@ -1,7 +1,9 @@
 package summary
 
 import (
+	"cmp"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -84,4 +86,50 @@ func TestLateOutageSaysWhenItBegan(t *testing.T) {
 	read := &h.Ops[1300] // in the middle of the outage
 	read.Request.Kind, read.Result = history.Get, history.Result{Outcome: history.OK}
 	wantObserved(t, Summarise(h, nil, Options{}), "outage", "writes stopped 10.0 s after the fault began, from 12.0 s until 14.0 s")
+}
+
+func TestAnElectionBelongsToTheFaultThatRemovedTheLeader(t *testing.T) {
+	for name, other := range map[string]history.Fault{
+		"a harmless delay before the kill": {Name: "delay", Start: modelStrike - 1500*time.Millisecond},
+		"a bridge before the kill":         {Name: "partition", Shape: "bridge", Start: modelStrike - 1500*time.Millisecond},
+		"a delay after the kill":           {Name: "delay", Start: modelStrike + 300*time.Millisecond},
+		"a pause after the kill":           {Name: "pause", Start: modelStrike + 300*time.Millisecond},
+	} {
+		h := killedLeader(rand.New(rand.NewPCG(1, 0)), time.Second, time.Second)
+		addWrites(h, Span{modelStrike, modelStrike + time.Second})
+		alone := Summarise(h, nil, Options{})
+
+		other.ID, other.Nodes, other.LeaderBefore, other.TermBefore, other.TookEffect = 1, []history.NodeID{"n1"}, "n1", 1, true
+		other.Active, other.Heal, other.End = other.Start, 14*time.Second, 14*time.Second
+		h.Faults = append(h.Faults, other)
+		slices.SortFunc(h.Faults, func(a, b history.Fault) int { return cmp.Compare(a.Start, b.Start) })
+		s := Summarise(h, nil, Options{})
+		for _, f := range s.Faults {
+			switch {
+			case f.Name == "kill" && f.Failover != alone.Faults[0].Failover:
+				t.Errorf("%s: the kill's failover took %v instead of %v", name, f.Failover, alone.Faults[0].Failover)
+			case f.Name != "kill" && f.Failover != 0:
+				t.Errorf("%s: it has a failover of %v", name, f.Failover)
+			case f.Start < modelStrike && (f.LeaderGap != 0 || f.Resumed > tenth):
+				t.Errorf("%s: it has a leader gap of %v, and a recovery of %v", name, f.LeaderGap, f.Resumed)
+			}
+		}
+		for _, metric := range []string{"failover.max", "recovery.max"} {
+			if got, want := s.figures[metric], alone.figures[metric]; got != want {
+				t.Errorf("%s: %s is %v instead of %v", name, metric, got, want)
+			}
+		}
+	}
+}
+
+func TestACatchUpDoesNotIncludeALaterElection(t *testing.T) {
+	h := killedLeader(rand.New(rand.NewPCG(1, 0)), time.Second, 4*time.Second)
+	at := modelHeal + time.Second
+	h.Faults = append(h.Faults, history.Fault{
+		ID: 1, Name: "kill", Nodes: []history.NodeID{"n2"}, LeaderBefore: "n2", TermBefore: 2, TookEffect: true,
+		Start: at, Active: at, Heal: h.Meta.LoadEnd, End: h.Meta.LoadEnd,
+	})
+	if c := Summarise(h, nil, Options{}).Faults[0].CatchUp[0]; c.Took != Never || c.AtLeast > time.Second {
+		t.Errorf("got %#v", c)
+	}
 }

@@ -134,7 +134,7 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 	for i, f := range t.faults {
 		until := end
 		if i+1 < len(t.faults) {
-			until = max(f.End, t.faults[i+1].Start)
+			until = min(max(f.End, t.faults[i+1].Start), t.supersededAt(i))
 		}
 		r := t.resumption(i, end)
 		fault := Fault{

@@ -150,13 +150,9 @@ func (t *faultTally) finish(ctx context.Context, of *Tally) error {
 // firstOK is the longest time from a step of a fault's injection to the first acknowledgement of a write that was sent after that step;
 // of any operation, where the load has no writes. If there was none, it lasts until the end of the load.
 func (t *faultTally) firstOK(f *history.Fault, end time.Duration) (longest Span, acknowledged bool) {
-	of := t.any
-	if t.hasWrites {
-		of = t.writes
-	}
 	steps := t.injection(f)
 	for i, from := range steps[:len(steps)-1] {
-		at, ok := of.After(steps[i+1])
+		at, ok := t.served().After(steps[i+1])
 		wentOn := i > 0 && steps[len(steps)-1] > end && end-from < leastSilence // until the load ended, in the middle of the injection
 		switch {
 		case ok:
@@ -168,6 +164,28 @@ func (t *faultTally) firstOK(f *history.Fault, end time.Duration) (longest Span,
 		}
 	}
 	return longest, true
+}
+
+// served has the successes that show that the store works: writes, or any operations if the load has no writes.
+func (t *faultTally) served() *moments.Firsts {
+	if t.hasWrites {
+		return t.writes
+	}
+	return t.any
+}
+
+// supersededAt returns when a later fault first struck a leader that was serving despite the fault at index i; history.Forever if none did.
+// Elections from then on belong to the later fault, even if the earlier one is still active.
+func (t *faultTally) supersededAt(i int) time.Duration {
+	steps := t.injection(t.faults[i])
+	resumed, ok := t.served().After(steps[len(steps)-1])
+	for _, later := range t.faults[i+1:] {
+		threatens := slices.Contains(later.Nodes, later.LeaderBefore) || later.Does(history.Kills, history.Freezes, history.CutsLinks)
+		if ok && resumed <= later.Start && later.TookEffect && later.LeaderBefore != "" && threatens {
+			return later.Start
+		}
+	}
+	return history.Forever
 }
 
 func longer(a, b Span) Span {
