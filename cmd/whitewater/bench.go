@@ -21,8 +21,8 @@ const (
 	benchExisting = "bench-reads"
 )
 
-const benchHelp = "Measure throughput and latency without faults. The default scenario is " + benchDefault + ", or " + benchExisting + " with\n" +
-	"--endpoints; `whitewater list scenarios` shows the others.\n\n" +
+const benchHelp = "Measure throughput and latency. The default scenario is " + benchDefault + ", or " + benchExisting + " with --endpoints;\n" +
+	"`whitewater list scenarios` shows the others. A built-in scenario runs without its faults, and a scenario file with them.\n\n" +
 	"The load is an open loop: operations have planned start times, and latency is measured from those times, which avoids\n" +
 	"coordinated omission. With --rate 0 it is a closed loop, and every report says so. --find-max searches for the highest\n" +
 	"rate at which all claims are met.\n\n" +
@@ -41,7 +41,7 @@ func benchCommand(a *app) *cobra.Command {
 	flags := newOverrides(names())
 	cmd := &cobra.Command{
 		Use:   "bench [SCENARIO | YCSB-FILE | COMMAND]",
-		Short: "Measure throughput and latency without faults",
+		Short: "Measure throughput and latency",
 		Long:  benchHelp,
 		Example: "  whitewater bench bench-reads --rate 2000/s --claim 'read.p99 < 25ms'\n" +
 			"  whitewater bench bench-puts --simulate --base main",
@@ -76,10 +76,9 @@ func benchCommand(a *app) *cobra.Command {
 			flags.set = slices.Insert(flags.set, 1, func(s *scenarios.Scenario) error { s.Claims = nil; return nil })
 		}
 		flags.adapt = func(s *scenarios.Scenario) {
-			if runner.HasFaults(s) {
-				r.note(fmt.Sprintf("the faults of %s were skipped, because bench measures without faults; run injects them", s.Name))
+			if runner.BuiltIn(name) || !runner.HasFaults(s) {
+				r.skipFaults(s)
 			}
-			s.Faults = scenarios.Faults{Interval: s.Faults.Interval}
 			if benchmark != nil {
 				benchmark.derive(cmd, &s.Load)
 			}
@@ -99,6 +98,11 @@ func benchCommand(a *app) *cobra.Command {
 		s, err := r.scenario(flags, name)
 		if err != nil {
 			return err
+		}
+		if runner.HasFaults(s) {
+			if err := given(cmd, "cannot be used with "+name+", which has faults", simulateFlag, "endpoints"); err != nil {
+				return err
+			}
 		}
 		if err := r.useExisting(cmd, elsewhere, s, !runner.BuiltIn(name)); err != nil {
 			return err
@@ -125,6 +129,14 @@ func benchCommand(a *app) *cobra.Command {
 		return a.repeat(cmd.Context(), r, rep, s)
 	}
 	return cmd
+}
+
+// skipFaults leaves only the load of a scenario.
+func (r *running) skipFaults(s *scenarios.Scenario) {
+	if runner.HasFaults(s) {
+		r.note(fmt.Sprintf("the faults of %s were skipped, because bench only takes the load of a built-in scenario; run injects them", s.Name))
+	}
+	s.Faults = scenarios.Faults{Interval: s.Faults.Interval}
 }
 
 func checkFindMax(cmd *cobra.Command) error {

@@ -36,7 +36,7 @@ func (p *prepared) planCounting(cfg Config, sources []named, elsewhere bool) err
 	case server < 0:
 		return impossible(what, "this store has no separate server binary")
 	case len(p.schedule) > 0:
-		return impossible(what+" under faults", "use bench, which skips faults")
+		return impossible(what+" under faults", "remove the scenario's faults")
 	case timing.Races || len(timing.Slow)+len(timing.Branch.Slow) > 0 || cfg.Halt != nil:
 		return impossible(what+" with races, slow places, or a halt", "the instrumentation changes the server's machine code")
 	case elsewhere:
