@@ -61,7 +61,7 @@ func benchCommand(a *app) *cobra.Command {
 	findMax := cmd.Flags().Bool("find-max", false, "find the highest rate at which all claims are met")
 	elsewhere := addEndpoints(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := cmp.Or(against.check(), r.prepareCounting(cmd, rep)); err != nil {
+		if err := cmp.Or(against.check(), r.prepareCounting(cmd, rep, *against.base != "")); err != nil {
 			return err
 		}
 		benchmark, err := parseBenchmark(cmd, args)

@@ -67,7 +67,7 @@ const countedBudget, timedBudget = 5 * time.Minute, 15 * time.Minute
 // compareBuilds measures a scenario with the base and with the new build, in turn, until the comparison is decided.
 func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, rep *repeating, s *scenarios.Scenario) (err error) {
 	v := &pairedruns.Builds{Allow: *r.out.allow, Budget: *rep.budget, Skipped: c.skipped}
-	if v.Tolerance, err = toleranceOf(c.cmd, *c.tolerance); err != nil {
+	if v.Tolerance, err = toleranceOf(*c.tolerance); err != nil {
 		return err
 	}
 	if v.Claims, err = differenceClaims(c.claims); err != nil {
@@ -77,7 +77,7 @@ func (a *app) compareBuilds(parent context.Context, r *running, c *baseFlags, re
 		return usagef("--claim %q: with --simulate, claims must use work metrics, such as 'work.instructions < +2%%'; without it, they must use other metrics", c.claims[i])
 	}
 	switch {
-	case c.cmd.Flags().Changed("repeat"):
+	case *rep.times != 1: // a single pair could decide nothing
 		if v.Pairs, err = *rep.times, checkRepeat(*rep.times); err != nil {
 			return err
 		}

@@ -12,13 +12,14 @@ import (
 // A built-in scenario is simulated for this long, unless flags say otherwise. Counts are steady long before latencies are.
 const countedWarmup, countedDuration = time.Second, 3 * time.Second
 
-// prepareCounting has a benchmark count work, if it is simulated. It refuses the flags that are about time.
-func (r *running) prepareCounting(cmd *cobra.Command, rep *repeating) error {
+// prepareCounting has a benchmark count work, if it is simulated. It refuses the flags that are about time. A comparison chooses
+// its own number of runs.
+func (r *running) prepareCounting(cmd *cobra.Command, rep *repeating, compares bool) error {
 	if !r.Simulated {
 		return nil
 	}
 	r.Simulator.Count = true
-	if !cmd.Flags().Changed("repeat") && rep.once() {
+	if !compares && !cmd.Flags().Changed("repeat") && rep.once() {
 		*rep.times = compare.LeastRuns
 	}
 	return given(cmd, "cannot be used with --simulate, which counts the work of a cluster that it starts, and doesn't measure time", "find-max", "load", "endpoints")

@@ -26,7 +26,7 @@ func compareCommand(a *app) *cobra.Command {
 			"A side can also be FIELD=VALUE: all runs in --store whose scenario has that setting. Join several settings with commas.\n" +
 			"This compares along an axis of a matrix. `whitewater ls` shows the settings in which runs differ.\n\n" +
 			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). The result is undecided\n"+
-				"(exit 4) if the runs are too noisy to rule out a gross regression, or one beyond a --tolerance up to the default.\n\n", compare.LeastRuns) +
+				"(exit 4) if the runs are too noisy to rule out a gross regression, or one beyond a --tolerance below the default.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
 			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n" +
 			"No claim is met by a build that fails more requests, unless a claim about error_rate allows that.\n\n" +
@@ -50,7 +50,7 @@ func compareCommand(a *app) *cobra.Command {
 	cmd.Flags().StringVar(baseline, "save-baseline", "", "the same as --write-baseline")
 	must(cmd.Flags().MarkHidden("save-baseline"))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		limit, err := toleranceOf(cmd, *tolerance)
+		limit, err := toleranceOf(*tolerance)
 		if err != nil {
 			return err
 		}
@@ -136,11 +136,11 @@ func comparison(root string, base, fresh []string, tolerance float64) (*compare.
 }
 
 func toleranceFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5%, 15% without interleaving, 1% or 3% for counted work")
+	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5%, 15% without interleaving, 1% for counted work")
 }
 
-func toleranceOf(cmd *cobra.Command, text string) (float64, error) {
-	if text == "" && !cmd.Flags().Changed("tolerance") {
+func toleranceOf(text string) (float64, error) {
+	if text == "" {
 		return compare.UsualTolerance, nil
 	}
 	return percent(text)

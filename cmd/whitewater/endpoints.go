@@ -52,10 +52,10 @@ func (r *running) noteUnusedEndpoints(getenv func(string) string) {
 	}
 }
 
-// given is the error of a flag that is set and must not be.
+// given is the error of a flag that is set and must not be. Spelling out its default is harmless.
 func given(cmd *cobra.Command, why string, flags ...string) error {
 	for _, name := range flags {
-		if cmd.Flags().Changed(name) {
+		if f := cmd.Flags().Lookup(name); f != nil && f.Changed && (f.DefValue == "" || f.Value.String() != f.DefValue) {
 			return usagef("--%s %s", name, why)
 		}
 	}

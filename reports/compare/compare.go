@@ -17,8 +17,8 @@ import (
 // four, even the most extreme order comes by chance in 3 of 100 cases, and is undone by a single run out of place.
 const LeastRuns = 6
 
-// UsualTolerance stands for 5 % in rates and latencies, or 15 % if one side ran entirely before the other. Each kind of counted work has
-// its own.
+// UsualTolerance stands for 5 % in rates and latencies, or 15 % if one side ran entirely before the other, and for 1 % in counted
+// work. Passing that value gives the same result.
 const UsualTolerance = -1
 
 const (
@@ -41,8 +41,7 @@ type Comparison struct {
 	// Explanations say where counted work has changed, the most important first.
 	Explanations []Explanation
 
-	usual    bool     // see UsualTolerance
-	strict   bool     // the user has set a tolerance that is no looser than the default, so the runs must rule out any larger change
+	strict   bool     // the tolerance is below the default, so the runs must rule out any larger change
 	missing  []string // deciding metrics that all base runs have, and no new run
 	releases string   // how those of Go differ, for counted work; "" = they don't
 	machines string   // how those of the two sides differ; "" = they don't
@@ -81,17 +80,15 @@ type Row struct {
 //
 // Runs that have counted work are only compared by that, with the interval of Student's t.
 func Compare(base, other []Run, tolerance float64) *Comparison {
-	c := &Comparison{Base: base, New: other, Tolerance: tolerance, usual: tolerance == UsualTolerance, Warnings: warnings(base, other)}
+	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other)}
+	c.chooseTolerance()
 	if c.Counted() {
-		if c.releases = otherReleases(base, other); c.usual {
-			c.Tolerance = work.Kinds[work.Instructions].Tolerance
-		}
+		c.releases = otherReleases(base, other)
 		c.Warnings = append(c.Warnings, c.workWarnings()...)
 		c.compareWork()
 		c.compareErrorsOfWork()
 	} else {
 		c.machines = otherMachines(base, other)
-		c.chooseTolerance()
 		c.Warnings = append(c.Warnings, timeWarnings(base, other)...)
 		c.compareTimes()
 	}
@@ -105,15 +102,18 @@ func Compare(base, other []Run, tolerance float64) *Comparison {
 	return c
 }
 
+// chooseTolerance replaces UsualTolerance with the value that it stands for. From then on, only that value matters.
 func (c *Comparison) chooseTolerance() {
 	byDefault := defaultTolerance
-	if apart(c.Base, c.New) {
+	if c.Counted() {
+		byDefault = work.Kinds[work.Instructions].Tolerance
+	} else if apart(c.Base, c.New) {
 		byDefault = driftTolerance
 	}
-	c.strict = !c.usual && c.Tolerance <= byDefault
-	if c.usual {
+	if c.Tolerance == UsualTolerance {
 		c.Tolerance = byDefault
 	}
+	c.strict = c.Tolerance < byDefault
 }
 
 func (c *Comparison) conclude() {

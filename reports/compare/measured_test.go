@@ -63,7 +63,7 @@ func TestLowerBoundsDoNotDecide(t *testing.T) {
 	}
 }
 
-func TestNoisePassesUnlessAToleranceIsGiven(t *testing.T) {
+func TestNoisePassesUnlessTheToleranceIsBelowTheDefault(t *testing.T) {
 	base, other := quick(1, 6, 1), quick(1001, 6, 1)
 	for i, factor := range []float64{.8, 1.3, .9, 1.4, 1.1, 1.2} {
 		set := other[i].Document.Latency["read"]
@@ -74,8 +74,8 @@ func TestNoisePassesUnlessAToleranceIsGiven(t *testing.T) {
 	if c.Exit != summary.ExitPass || c.Settled() || !strings.Contains(c.Reason, "could hide") || !strings.Contains(c.Reason, "read p99 +") {
 		t.Errorf("exit code %d, settled: %t, %s", c.Exit, c.Settled(), c.Reason)
 	}
-	if c := compare.Compare(base, other, .05); c.Exit != summary.ExitUnknown {
-		t.Errorf("with a tolerance: exit code %d, %s", c.Exit, c.Reason)
+	if c := compare.Compare(base, other, .04); c.Exit != summary.ExitUnknown {
+		t.Errorf("with a lower tolerance: exit code %d, %s", c.Exit, c.Reason)
 	}
 }
 

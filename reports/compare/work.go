@@ -76,8 +76,8 @@ func (c *Comparison) workRow(m work.Metric) (r Row, measured bool) {
 	if kind.Bytes {
 		r.Unit, least = "bytes", leastBytes
 	}
-	if c.usual {
-		r.Tolerance = kind.Tolerance
+	if !c.strict {
+		r.Tolerance = max(c.Tolerance, kind.Tolerance)
 	}
 	base, other, paired := c.sides(m)
 	subject, _ := claims.ParseName(m.Name()) // all counted metrics are in the table

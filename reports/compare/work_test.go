@@ -115,3 +115,13 @@ func TestClaimsAboutWork(t *testing.T) {
 		}
 	}
 }
+
+func TestSpellingOutTheToleranceOfWork(t *testing.T) {
+	base := counted(1, 0, func(d *summary.Document) { d.Work.Values["work.syncs"] = 1 })
+	other := counted(1, 0, func(d *summary.Document) { d.Work.Values["work.syncs"] = 1.025 })
+	for tolerance, exit := range map[float64]int{compare.UsualTolerance: 0, .01: 0, .02: 0, .005: 3} {
+		if c := compare.Compare(base, other, tolerance); c.Exit != exit {
+			t.Errorf("tolerance %v: exit code %d, %s", tolerance, c.Exit, c.Reason)
+		}
+	}
+}

@@ -42,7 +42,7 @@ type Description struct {
 	Name, Title string // in claims, and in tables
 	Doc         string
 	Bytes       bool
-	// Tolerance is the change that doesn't count as a regression, unless the user gives another one. It is larger for the kinds that
+	// Tolerance is the change that doesn't count as a regression, unless the user asks for more, or for less than 1 %. It is larger for the kinds that
 	// depend on which operations happen to share a batch.
 	Tolerance float64
 }
