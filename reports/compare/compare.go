@@ -72,6 +72,7 @@ type Row struct {
 	noisy      bool         // it only passes because the runs rule out a gross regression; see Comparison.resolution
 	unbounded  bool         // too few runs have it, and those don't rule out a gross regression
 	sparse     bool         // it doesn't decide, because each run has too few samples for it
+	disturbed  bool         // see metric
 	negligible bool         // it only passes because its values are so small
 }
 

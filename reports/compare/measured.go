@@ -27,6 +27,9 @@ const evidentLevel = .005
 // real runs rarely rule it out for a tail latency.
 const noHintLevel = .1
 
+// disturbedRisk is the risk of a false alarm from the rates and latencies during and after faults, relative to that from all other metrics.
+const disturbedRisk = .1
+
 // repeatedLooks is about how many independent tests it amounts to if runs are compared again after every pair.
 const repeatedLooks = 3
 
@@ -61,7 +64,7 @@ func (c *Comparison) compareTimes() {
 func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured bool) {
 	unit, scale := m.rowUnit()
 	before, after, paired := m.samples(base, other)
-	r = Row{Metric: m.name, Unit: unit, Higher: m.Higher, Base: before, New: after, OfMembers: !m.decides()}
+	r = Row{Metric: m.name, Unit: unit, Higher: m.Higher, Base: before, New: after, OfMembers: !m.decides(), disturbed: m.disturbed}
 	if len(before) == 0 || len(after) == 0 {
 		return r, false
 	}
@@ -83,18 +86,20 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 	if m.Higher {
 		worstFactor = 1 / (1 - worst)
 	}
-	r.suspect = e.change > c.Tolerance
+	r.suspect = e.change > c.Tolerance && (!m.disturbed || r.P < alpha)
+	unmistakable := r.suspect && (r.P < evidentLevel || 1+e.lo > noisyResolution)
+	chance := m.disturbed && !c.strict && !unmistakable
 	surelySlower := paired && m.isSpeed() && e.lo > 0 && e.change > 2*c.Tolerance
 	evident := r.suspect && r.P < evidentLevel || surelySlower
 	slight := m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
 	switch {
-	case r.P < alpha && e.lo > c.Tolerance:
+	case r.P < alpha && e.lo > c.Tolerance && !chance:
 		r.Verdict = "worse"
 	case r.P < alpha && e.hi < -c.Tolerance:
 		r.Verdict = "better"
 	case e.hi <= c.Tolerance:
 		r.Verdict, r.negligible = "same", !m.Higher && r.Change > c.Tolerance
-	case !evident && (slight || worstFactor <= c.resolution(m)):
+	case chance, !evident && (slight || worstFactor <= c.resolution(m)):
 		r.Verdict, r.noisy = "same", true
 	default:
 		r.Verdict = "undecided"
@@ -129,7 +134,7 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 	switch most := max(samples(c.Base), samples(c.New)); {
 	case m.Unit == claims.Rate && !slices.ContainsFunc(c.New, fellBehind):
 		r.Verdict, r.noisy = "same", false
-	case tail > .5 && most > 0 && most*(1-tail) < latency.LeastBeyond:
+	case !m.disturbed && tail > .5 && most > 0 && most*(1-tail) < latency.LeastBeyond:
 		r.OfMembers, r.sparse = true, true
 		c.Warnings = append(c.Warnings, m.name+" has too few samples in each run to decide; use longer runs")
 	}
@@ -171,16 +176,17 @@ func (c *Comparison) resolution(m metric) float64 {
 	return steadyResolution
 }
 
-// requireSignificance divides the risk of a false alarm among the rows that could raise one (Bonferroni).
+// requireSignificance divides the risk of a false alarm among the rows that could raise one (Bonferroni). Those about faults get a
+// small risk of their own, so that they don't make it harder to find a regression in the others.
 func (c *Comparison) requireSignificance(level float64) {
-	tests := 0
+	levels, tests := map[bool]float64{false: level, true: level * disturbedRisk}, map[bool]int{}
 	for _, r := range c.Rows {
 		if !r.OfMembers && !math.IsNaN(r.P) {
-			tests++
+			tests[r.disturbed]++
 		}
 	}
 	for i := range c.Rows {
-		if r := &c.Rows[i]; r.Verdict == "worse" && r.P >= level/float64(max(1, tests)) {
+		if r := &c.Rows[i]; r.Verdict == "worse" && r.P >= levels[r.disturbed]/float64(max(1, tests[r.disturbed])) {
 			r.Verdict = "undecided"
 		}
 	}
@@ -214,10 +220,10 @@ func (m metric) dependsOnMachine(worse bool) bool {
 }
 
 // censored reports whether a verdict may only come from lower bounds: those of the base can fake a regression, and those of the new runs
-// can hide one. Latencies that reach the timeout on both sides are left to the error rate.
+// can hide one. Latencies that reach the timeout on both sides, or in faults, are left to the error rate.
 func (c *Comparison) censored(m metric, worse bool) bool {
 	base, other := m.mostlyLowerBounds(c.Base), m.mostlyLowerBounds(c.New)
-	if m.isSpeed() && base && other {
+	if m.isSpeed() && base && other || m.disturbed && !worse {
 		return false
 	}
 	return worse && base || !worse && other
@@ -242,7 +248,7 @@ func (c *Comparison) passReason() string {
 	}
 	var unseen []string
 	for _, r := range c.Rows {
-		if r.noisy && !r.OfMembers {
+		if r.noisy && !r.OfMembers && !r.disturbed {
 			bound := r.Hi
 			if r.Higher {
 				bound = r.Lo
@@ -252,6 +258,9 @@ func (c *Comparison) passReason() string {
 	}
 	if unseen != nil {
 		reason = "no significant regression; the noise could hide up to " + list(unseen)
+	}
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.noisy && r.disturbed }) {
+		reason += "; during and after faults, the noise could hide as much as the intervals show"
 	}
 	var unjudged []string
 	for _, r := range c.Rows {

@@ -21,6 +21,8 @@ type metric struct {
 	value  func(Run) (units.Quantity, bool)
 	// claimed says that the runs' own scenario has a claim about it.
 	claimed bool
+	// disturbed marks a rate or a latency during or after faults, which varies too much between runs for the usual rules.
+	disturbed bool
 }
 
 // rowUnit returns the unit of a metric's row, and the factor that converts a quantity to it.
@@ -102,8 +104,8 @@ func (m metric) isSpeed() bool { return m.PerOp && m.Unit != claims.Share }
 // decides reports whether the metric counts without a claim about it.
 func (m metric) decides() bool { return m.isSpeed() || m.Negligible > 0 || m.claimed }
 
-// metricsOf returns those that get a row: p50, p99, the mean, and the rate of each operation, the error rate, those of the whole cluster,
-// and those that the scenario's claims are about.
+// metricsOf returns those that get a row: p50, p99, the mean, and the rate of each operation in each phase, the error rate, those of the
+// whole cluster, and those that the scenario's claims are about.
 func metricsOf(base, other []Run) (all []metric) {
 	ops := map[string]bool{}
 	for _, r := range slices.Concat(base, other) {
@@ -127,7 +129,34 @@ func metricsOf(base, other []Run) (all []metric) {
 	if len(other) == 0 {
 		return all
 	}
-	return withClaimed(all, other[0].Document)
+	all = withClaimed(all, other[0].Document)
+	for _, m := range disturbedMetrics(slices.Sorted(maps.Keys(ops))) {
+		// Runs may have no recovery phase, or too few operations in a phase for a p99.
+		measured := min(len(m.values(base)), len(m.values(other))) >= LeastRuns
+		if measured && !slices.ContainsFunc(all, func(claimed metric) bool { return claimed.name == m.name }) {
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// disturbedMetrics returns the typical statistics of operations during and after faults. The rate of a recovery isn't among them: it is
+// higher for a store that has built up a longer backlog.
+func disturbedMetrics(ops []string) (all []metric) {
+	for _, phase := range []string{latency.Faulty, latency.Recovery} {
+		for _, op := range ops {
+			for _, statistic := range typicalStatistics {
+				c, err := claims.ParseName(op + "." + statistic + "{" + phase + "}")
+				if err != nil || c.Unit == claims.Rate && phase == latency.Recovery {
+					continue
+				}
+				m := claimedMetric(c)
+				m.disturbed, m.value = true, func(r Run) (units.Quantity, bool) { return r.Document.Measure(m.name) }
+				all = append(all, m)
+			}
+		}
+	}
+	return all
 }
 
 // withClaimed lets the metrics decide that a run's scenario has claims about. It leaves out counts and longest times, which rest on single

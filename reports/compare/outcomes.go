@@ -104,9 +104,20 @@ func (c *Comparison) outcomes(verdict string) (all []string) {
 // broken reports whether the new runs are to blame for a bad outcome.
 func (c *Comparison) broken() bool { return len(c.outcomes("worse")) > 0 }
 
-// concludeOutcomes keeps a comparison from passing while a bad outcome is open.
+// concludeOutcomes keeps a comparison from passing while a bad outcome is open, or if the runs lack their faults.
 func (c *Comparison) concludeOutcomes() {
+	if c.Exit == summary.ExitPass && (oftenLackFaults(c.Base) || oftenLackFaults(c.New)) {
+		c.Exit, c.Reason = summary.ExitUnknown, "undecided: a planned fault had no effect in many runs"
+	}
 	if open := c.outcomes("undecided"); len(open) > 0 && c.Exit != summary.ExitClaim {
 		c.Exit, c.Reason = summary.ExitUnknown, list(open)+": more runs would show whether that is new"
 	}
+}
+
+// oftenLackFaults reports whether at least half of the runs are UNKNOWN, and have a fault without effect.
+func oftenLackFaults(runs []Run) bool {
+	lacking := count(runs, func(d summary.Document) bool {
+		return d.ExitCode == summary.ExitUnknown && slices.ContainsFunc(d.Faults, func(f summary.FaultLine) bool { return !f.TookEffect })
+	})
+	return 2*lacking.Shown >= len(runs)
 }
