@@ -64,7 +64,9 @@ func (j *Judged) undelayed(f Facts) float64 {
 	case m.Name == "mean":
 		return meanOf(j.undelayedLatencies(f))
 	}
-	return quantileOf(j.undelayedLatencies(f), j.quantile())
+	// Without its delay, a rejected operation still wouldn't have been served in time.
+	rejected := wait{j.Value, max(0, f.Recording.Count(j.filter(history.Fail))-f.OwnErrors)}
+	return quantileOf(append(j.undelayedLatencies(f), rejected), j.quantile())
 }
 
 // quantile returns the quantile of the latencies that dominate the claim's metric.
