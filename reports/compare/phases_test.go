@@ -2,8 +2,10 @@ package compare_test
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,16 +55,17 @@ func killedLeaders(rng *rand.Rand, from uint64) []compare.Run {
 	runs := quick(from, compare.LeastRuns, 1)
 	for i := range runs {
 		election, figures := 1+min(rng.Float64(), rng.Float64()), map[string]float64{}
-		for op := range runs[i].Document.Latency {
+		for _, op := range []string{"read", "write", "cas"} {
 			median := .001
 			if election > 1.3 { // most operations have waited for it
 				median = election / 3
 			}
-			for name, value := range map[string]float64{
+			usual := map[string]float64{
 				"p50{faulty}": median, "p99{faulty}": election, "mean{faulty}": election * election / 6, "rate{faulty}": 200 / election,
 				"p50{recovery}": .001, "p99{recovery}": .1, "mean{recovery}": .01,
-			} {
-				figures[fmt.Sprint(op, ".", name)] = value * math.Exp(.2*rng.NormFloat64())
+			}
+			for _, name := range slices.Sorted(maps.Keys(usual)) {
+				figures[fmt.Sprint(op, ".", name)] = usual[name] * math.Exp(.2*rng.NormFloat64())
 			}
 		}
 		runs[i].Document.Metrics = figures
@@ -71,9 +74,9 @@ func killedLeaders(rng *rand.Rand, from uint64) []compare.Run {
 }
 
 func TestNoisyFaultsRaiseFewAlarms(t *testing.T) {
-	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), 0, map[int]int{}
-	for range tier.Rounds(1000, 5000) {
-		rounds++
+	tier.Slow(t, "it needs a thousand comparisons")
+	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(1000, 5000), map[int]int{}
+	for range rounds {
 		exits[compare.Compare(killedLeaders(rng, 1), killedLeaders(rng, 1001), compare.UsualTolerance).Exit]++
 	}
 	t.Logf("exit codes: %v", exits)
