@@ -6,17 +6,18 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 func (j *Judged) span(longest func(string) (time.Duration, bool), nothing string) {
 	if longest == nil {
-		j.inconclusive("%s", nothing)
+		j.unknown("%s", nothing)
 		return
 	}
 	d, ok := longest(j.Phase)
 	if !ok {
-		j.inconclusive("%s", nothing)
+		j.unknown("%s", nothing)
 		return
 	}
 	j.exactly(float64(d))
@@ -24,38 +25,32 @@ func (j *Judged) span(longest func(string) (time.Duration, bool), nothing string
 
 func (j *Judged) distribution(h *latency.Histogram, nothing string) {
 	if h == nil || h.Count() == 0 {
-		j.inconclusive("%s", nothing)
+		j.unknown("%s", nothing)
 		return
 	}
 	j.N = h.Count()
 	j.exactly(float64(h.Quantile(j.Metric.Quantile)))
 }
 
+// checks measures whether any of the claim's checks has failed, as 0 or 1. Such a claim has no sign, and the limit 0.
 func (j *Judged) checks(results []checker.Result) {
-	seen := 0
+	j.basis = new(bounds.Exactly(0))
 	for _, r := range results {
 		if j.Op != "" && j.Op != r.Checker || j.Op == "" && r.Verdict == checker.Skipped {
 			continue
 		}
-		seen++
+		j.N++
 		switch r.Verdict {
 		case checker.Fail:
-			j.Verdict, j.Why = Missed, r.Checker+": "+r.Why
-			j.N = int64(seen)
+			j.basis, j.doubts, j.Why = new(bounds.Exactly(1)), nil, r.Checker+": "+r.Why
 			return
 		case checker.Pass:
 		default:
-			if j.Why == "" {
-				j.inconclusive("%s: %s", r.Checker, r.Why)
-			}
+			j.unknown("%s: %s", r.Checker, r.Why)
 		}
 	}
-	j.N = int64(seen)
-	switch {
-	case seen == 0:
-		j.inconclusive("that check didn't run")
-	case j.Why == "":
-		j.Verdict = Met
+	if j.N == 0 {
+		j.unknown("that check didn't run")
 	}
 }
 
@@ -64,7 +59,7 @@ func (j *Judged) leaderGap(f Facts) {
 	if j.Unit == Elections && !math.IsNaN(j.Value) {
 		if f.ElectionTimeout <= 0 {
 			j.Value, j.Lo, j.Hi = math.NaN(), math.NaN(), math.NaN()
-			j.inconclusive("the target's election timeout is not known")
+			j.unknown("the target's election timeout is not known")
 			return
 		}
 		j.exactly(j.Value / float64(f.ElectionTimeout))
@@ -73,7 +68,7 @@ func (j *Judged) leaderGap(f Facts) {
 
 func (j *Judged) leaderChanges(f Facts) {
 	if f.LeaderChanges < 0 {
-		j.inconclusive("the leaders were not observed")
+		j.unknown("the leaders were not observed")
 		return
 	}
 	j.N = int64(f.LeaderChanges)
@@ -85,19 +80,17 @@ func (j *Judged) lostWrites(f Facts) {
 	at := slices.IndexFunc(f.Checks, func(r checker.Result) bool { return r.Checker == "durable" })
 	switch {
 	case at < 0:
-		j.inconclusive("the check durable didn't run")
+		j.unknown("the check durable didn't run")
 	case overwrittenWritesSurvived(f.Checks[at], f.Checks):
 		j.exactly(0)
 	case f.Checks[at].Verdict == checker.Unknown || f.Checks[at].Keys == 0:
-		j.inconclusive("%s", f.Checks[at].Why)
+		j.unknown("%s", f.Checks[at].Why)
 	case f.Checks[at].LostWritesExact:
 		j.exactly(float64(f.Checks[at].LostWrites))
 	default:
 		j.exactly(float64(f.Checks[at].LostWrites))
 		j.AtLeast, j.Hi = true, math.Inf(1)
-		if j.Holds(j.Lo) != j.Holds(j.Hi) || j.Sign == "==" && j.Limit > j.Lo {
-			j.inconclusive("later writes to the same keys may hide losses; ruling that out takes linearizable reads, or keys that are written only once")
-		}
+		j.spread = "later writes to the same keys may hide losses; ruling that out takes linearizable reads, or keys that are written only once"
 	}
 }
 

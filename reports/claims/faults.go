@@ -84,31 +84,23 @@ func faultMetrics() (all []definition) {
 	return all
 }
 
-// measure judges a statistic of the trials twice: by the least and by the most that each may have taken.
+// measure takes a statistic of the trials twice: by the least and by the most that each may have taken.
 func (t faultTiming) measure(j *Judged, f Facts) {
 	trials := t.trials(f)
 	j.N = int64(len(trials))
 	if j.N == 0 {
-		j.inconclusive("%s", t.none)
+		j.unknown("%s", t.none)
 		return
 	}
 	lower, _ := t.statistic(j.Metric, trials, Recovery.lower)
 	upper, fault := t.statistic(j.Metric, trials, Recovery.upper)
 	j.exactly(upper)
 	j.Lo, j.Why = lower, fault
-	undecided := j.Holds(lower) != j.Holds(upper)
-	switch {
-	case !math.IsInf(upper, 1):
-		if undecided {
-			j.inconclusive(t.imprecise, fault, j.Show(lower))
-		}
-		return
-	case j.Holds(lower) && undecided:
-		j.inconclusive(t.unfinished, fault)
-	default:
-		j.Verdict, j.Why = Missed, fmt.Sprintf(t.never, fault)
+	j.spread = fmt.Sprintf(t.imprecise, fault, j.Show(lower))
+	if math.IsInf(upper, 1) {
+		j.Why, j.spread = fmt.Sprintf(t.never, fault), fmt.Sprintf(t.unfinished, fault)
+		j.Value, j.AtLeast = lower, !math.IsInf(lower, 1)
 	}
-	j.Value, j.AtLeast = lower, !math.IsInf(lower, 1)
 }
 
 // statistic returns a metric of the trials, and the fault that decides it. Percentiles go by the nearest rank.

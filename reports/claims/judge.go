@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -49,6 +51,10 @@ type Judged struct {
 	sides       []Judged      // of a Ratio: its own part of the load, and the phase that it is relative to
 	observed    bool          // the value is judged as it was observed, without a confidence interval
 	final       bool          // the load is over
+
+	spread string          // why the interval is as wide as it is, if that isn't chance
+	basis  *bounds.Range   // the measured range, if that isn't the interval
+	doubts []bounds.Source // about the measurement itself
 }
 
 // Facts are what claims are judged on.
@@ -111,12 +117,13 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	case c.Metric.Name == "checks":
 		j.checks(f.Checks)
 	case f.Recording.Untimed:
-		j.inconclusive("the history has no timestamps")
+		j.unknown("the history has no timestamps")
 	case c.Unit == Ratio:
 		j.ratio(whole)
 	default:
 		c.Metric.measurer()(&j, f)
 	}
+	j.conclude(j.measurement())
 	j.missByOutage(f)
 	j.allowForMachine(whole)
 	j.spareStore(f)
@@ -178,21 +185,36 @@ func (j *Judged) tooSlow(r *latency.Recording) bool {
 	return false
 }
 
-// decide compares an interval with the limit: met or missed only if the whole of it is on one side.
-func (j *Judged) decide() {
-	low, high := j.Holds(j.Lo), j.Holds(j.Hi)
-	switch {
-	case math.IsNaN(j.Lo) || math.IsNaN(j.Hi):
-		j.Verdict, j.Why = Inconclusive, "no data"
-	case low && high:
-		j.Verdict, j.Why, j.Longer = Met, "", 0
-	case !low && !high:
-		j.Verdict, j.Why, j.Longer = Missed, "", 0
-	default:
-		j.Verdict = Inconclusive
-		j.Why = "the confidence interval includes the threshold"
+const wideInterval = "the confidence interval includes the threshold"
+
+// measurement returns the evidence of the measurement alone.
+func (j *Judged) measurement() bounds.Evidence {
+	measured := bounds.Source{Range: bounds.Between(j.Lo, j.Hi), Why: cmp.Or(j.spread, wideInterval)}
+	if j.basis != nil {
+		measured.Range = *j.basis
+	} else if measured.Range == bounds.Unlimited {
+		measured.Why = "no data"
+	}
+	return bounds.Evidence{Value: j.Value, Measured: measured, Doubts: j.doubts}
+}
+
+// conclude sets the verdict, with its reason and its advice.
+func (j *Judged) conclude(e bounds.Evidence) {
+	verdict, reason := e.Decide(j.Holds, j.Limit)
+	j.Verdict = Verdict(verdict)
+	if reason != nil {
+		j.Why, j.Busy, j.Limited = reason.Why, reason.Cause == bounds.Machine, reason.Cause == bounds.Whitewater
+	}
+	if j.Verdict != Inconclusive || reason.Cause != bounds.Measurement {
+		j.Longer = 0
+	}
+	if j.Verdict != Inconclusive && reason != nil { // it rests on a proof
+		j.Lo, j.Hi = math.NaN(), math.NaN()
 	}
 }
+
+// straddles reports whether the interval has values on both sides of the limit.
+func (j *Judged) straddles() bool { return j.Holds(j.Lo) != j.Holds(j.Hi) }
 
 // Holds reports whether a value is on the claim's right side.
 func (c Claim) Holds(v float64) bool {
@@ -212,7 +234,11 @@ func (c Claim) Holds(v float64) bool {
 // exactly states a value that the run says without doubt.
 func (j *Judged) exactly(v float64) {
 	j.Value, j.Lo, j.Hi, j.Confidence = v, v, v, 1
-	j.decide()
+}
+
+// unknown notes why the measurement says nothing about the claim.
+func (j *Judged) unknown(format string, args ...any) {
+	j.doubts = append(j.doubts, bounds.Source{Range: bounds.Unlimited, Why: fmt.Sprintf(format, args...)})
 }
 
 func (j *Judged) inconclusive(format string, args ...any) {
@@ -220,12 +246,12 @@ func (j *Judged) inconclusive(format string, args ...any) {
 }
 
 func (j *Judged) lackSeconds(format string, args ...any) {
-	j.inconclusive(format, args...)
+	j.unknown(format, args...)
 	j.TooShort = true
 }
 
 func (j *Judged) lackSamples(format string, args ...any) {
-	j.inconclusive(format, args...)
+	j.unknown(format, args...)
 	j.TooFew = true
 }
 
@@ -240,8 +266,7 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 		return
 	}
 	j.Lo, j.Hi = j.interval(s, statistic)
-	j.decide()
-	if j.Verdict == Inconclusive {
+	if j.straddles() {
 		j.longer(s, statistic)
 	}
 }

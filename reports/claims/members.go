@@ -38,7 +38,7 @@ func Sum(counts []int64) (n int64) {
 	return n
 }
 
-func (j *Judged) unmeasured() { j.inconclusive("it was not measured in %s", j.place()) }
+func (j *Judged) unmeasured() { j.unknown("it was not measured in %s", j.place()) }
 
 // inPhase returns the measurements of all seconds that the claim's phase has a part of.
 func (j *Judged) inPhase(r *latency.Recording, used []Used) []Used {
@@ -129,7 +129,6 @@ func bucket(of func(Used) []int64) measure {
 				j.Value, j.Lo, j.Hi = value, lo, hi
 			}
 		}
-		j.decide()
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -64,7 +65,7 @@ func (j *Judged) percentile(f Facts) {
 			_, j.Hi = j.interval(most, most.quantile(q))
 		}
 	}
-	if j.decide(); j.Verdict == Inconclusive && (j.observed || math.IsInf(j.Hi, 1)) {
+	if j.observed || math.IsInf(j.Hi, 1) {
 		j.unserved(r)
 	}
 }
@@ -97,8 +98,7 @@ func (j *Judged) offeredOnly(rate float64) string {
 }
 
 func (j *Judged) unserved(r *latency.Recording) {
-	j.inconclusive("%s were rejected or got no response, so their latency is unknown", units.ShowShare(1-j.served(r)))
-	j.Longer = 0
+	j.spread, j.Longer = units.ShowShare(1-j.served(r))+" were rejected or got no response, so their latency is unknown", 0
 }
 
 // rate is of answers, whenever the operations were due: what a store works off of a backlog counts.
@@ -126,16 +126,20 @@ func (j *Judged) rate(f Facts) {
 	if j.valueOnly() {
 		return
 	}
-	if j.Verdict != Met {
-		j.acceptPlannedRate(f)
-	}
-	if j.Verdict == Inconclusive && len(s.seconds) >= Block && j.neverReached(r) {
-		j.Verdict, j.Longer = Missed, 0
-		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
-	}
-	if r.Open && j.Verdict == Missed {
+	if r.Open && !j.Holds(j.Value) {
 		j.explainMissedRate(r)
 	}
+	if j.straddles() && len(s.seconds) >= Block && j.neverReached(r) {
+		j.restOn(bounds.Exactly(j.Value))
+	}
+	if !j.Holds(j.Lo) || !j.Holds(j.Hi) {
+		j.acceptPlannedRate(f)
+	}
+}
+
+// restOn replaces the confidence interval with a range that is known in another way.
+func (j *Judged) restOn(measured bounds.Range) {
+	j.basis, j.Lo, j.Hi = &measured, math.NaN(), math.NaN()
 }
 
 // explainMissedRate says whether the store fell behind an open loop, or the load was too light to reach the claimed rate.
@@ -178,10 +182,7 @@ func (j *Judged) mean(f Facts) {
 		return
 	}
 	j.Hi = math.Inf(1)
-	j.decide()
-	if j.Verdict == Inconclusive {
-		j.unserved(r)
-	}
+	j.unserved(r)
 }
 
 // observedLatency judges a statistic that the slowest operations dominate, so one without an answer may have raised it by any amount. A few
@@ -199,8 +200,6 @@ func observedLatency(statistic func(*latency.Histogram) time.Duration) measure {
 			return
 		}
 		j.Hi = math.Inf(1)
-		if j.decide(); j.Verdict == Inconclusive {
-			j.unserved(f.Recording)
-		}
+		j.unserved(f.Recording)
 	}
 }

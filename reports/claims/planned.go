@@ -55,25 +55,23 @@ func (j *Judged) allowForDraw(f Facts) {
 	due, expected := float64(j.due(r)), j.plannedRate(f, r.Seconds(j.Phase, false))*r.Span(j.Phase).Seconds()
 	if !byChance(due, expected) {
 		servedAll := f.Planned != nil && r.Open && j.served(r) >= 1-errorShare
-		if j.Verdict != Missed || !servedAll {
+		if j.Holds(j.Value) || !servedAll {
 			return
 		}
 		expected = due + maxDeviations*math.Sqrt(due) // the true mean is unknown, and may be this high
 	}
 	scaled := j.Value * expected / due
 	j.Lo, j.Hi = min(j.Value, scaled), max(j.Value, scaled)
-	j.decide()
-	if j.Verdict == Inconclusive {
-		j.Why = "the result depends on the random arrival times; use --arrival constant, or a claim about availability"
-	}
+	j.spread = "the result depends on the random arrival times; use --arrival constant, or a claim about availability"
 }
 
-// acceptPlannedRate meets a claim about a rate if the store has kept up with at least that rate. An open loop's throughput can't exceed
+// acceptPlannedRate measures a rate by the plan if the store has kept up with at least the claim. An open loop's throughput can't exceed
 // what is offered, so no confidence interval would ever show that.
 func (j *Judged) acceptPlannedRate(f Facts) {
 	held := *j
 	held.sustained(f)
-	if held.Verdict != Met || held.Value*(1+1e-9) < j.Limit || j.served(f.Recording) < 1-errorShare {
+	keptUp := held.doubts == nil && j.Holds(held.basis.Lo)
+	if !keptUp || held.Value*(1+1e-9) < j.Limit || j.served(f.Recording) < 1-errorShare {
 		return
 	}
 	flow := f.Recording.Flow(j.Op, j.Phase)
@@ -81,7 +79,7 @@ func (j *Judged) acceptPlannedRate(f Facts) {
 	longEnough := j.observed || whole.Seconds >= Block
 	// The backlog may differ between the start and the end, but not by more than chance explains.
 	if longEnough && whole.Growth() <= min(flow.Noise+paceTolerance*whole.Due, doubtfulShare*whole.Due) {
-		j.Verdict, j.Why, j.Longer = Met, "kept up with the planned "+j.Show(held.Value), 0
-		j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
+		j.Why = "kept up with the planned " + j.Show(held.Value)
+		j.restOn(*held.basis)
 	}
 }

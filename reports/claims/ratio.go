@@ -51,12 +51,14 @@ func (j *Judged) ratio(f Facts) {
 	switch {
 	case a.Verdict != Met || b.Verdict != Met:
 		j.TooShort, j.TooFew = a.TooShort || b.TooShort, a.TooFew || b.TooFew
-		if j.Why, j.Longer = a.Why, max(a.Longer, b.Longer); a.Verdict == Met {
-			j.Why = b.Why
+		j.Longer = max(a.Longer, b.Longer)
+		if a.Verdict == Met {
+			a = b
 		}
+		j.unknown("%s", a.Why)
 		return
 	case b.Value == 0:
-		j.inconclusive("it is 0 in %s", other.place())
+		j.unknown("it is 0 in %s", other.place())
 		return
 	}
 	j.Confidence = min(a.Confidence, b.Confidence)
@@ -64,16 +66,15 @@ func (j *Judged) ratio(f Facts) {
 	if a.Value == 0 {
 		j.Lo, j.Hi = 0, cmp.Or(a.Hi, math.SmallestNonzeroFloat64)/b.Lo
 	}
-	j.decide()
-	if j.Verdict == Inconclusive && a.Confidence == 1 && a.Lo > 0 && j.Limit > 0 && !math.IsInf(a.Hi, 1) {
+	if j.straddles() && a.Confidence == 1 && a.Lo > 0 && j.Limit > 0 && !math.IsInf(a.Hi, 1) {
 		// Only the other phase is uncertain, so the claim is in effect a limit for that.
 		other.Limit = a.Value / j.Limit
 		other.Sign = "<" // which the planned rate never decides
 		b = Judge(other, f, nil)
 		j.Lo, j.Hi = a.Lo/b.Hi, a.Hi/b.Lo
-		j.decide()
 	}
-	j.Why = strings.TrimSuffix(fmt.Sprintf("%s against %s; %s", a.ShowValue(), b.ShowValue(), j.Why), "; ")
+	j.Why = fmt.Sprintf("%s against %s", a.ShowValue(), b.ShowValue())
+	j.spread = j.Why + "; " + wideInterval
 }
 
 // together is the factor by which a ratio is uncertain if its two sides are by these factors. They are measured in different seconds, so

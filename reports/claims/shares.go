@@ -15,12 +15,17 @@ var oppositeSign = strings.NewReplacer("<", ">", ">", "<")
 
 // availability judges the equivalent claim about the error rate.
 func (j *Judged) availability(f Facts) {
-	stated := j.Claim
-	const precision = 1e12 // so that the complement of 99.9 % is exactly 0.1 %
-	j.Sign, j.Limit = oppositeSign.Replace(j.Sign), math.Round((1-j.Limit)*precision)/precision
+	sign := j.Sign
+	j.Sign, j.Limit = oppositeSign.Replace(j.Sign), complement(j.Limit)
 	j.errorRate(f)
-	j.Claim = stated
-	j.Value, j.Lo, j.Hi = 1-j.Value, max(0, 1-j.Hi), 1-j.Lo
+	j.Sign, j.Limit = sign, complement(j.Limit)
+	j.Value, j.Lo, j.Hi = complement(j.Value), max(0, complement(j.Hi)), complement(j.Lo)
+}
+
+// complement rounds its result, so that the complement of 99.9 % is exactly 0.1 %, and the other way round.
+func complement(share float64) float64 {
+	const precision = 1e12
+	return math.Round((1-share)*precision) / precision
 }
 
 // share judges the share of operations with some outcomes. With withUnsent, it includes those that were still waiting for a client
@@ -51,8 +56,7 @@ func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
 		j.exactly(float64(seen) / float64(j.N))
 	case seen == 0:
 		j.Value, j.Lo, j.Hi = 0, 0, min(1, 3/float64(j.N))
-		j.decide()
-		if j.Verdict == Inconclusive {
+		if j.straddles() {
 			j.wait(r.Span(j.Phase).Seconds() * (j.Hi/j.Limit - 1))
 		}
 	default:
@@ -72,5 +76,4 @@ func (j *Judged) boundShare(events float64) {
 	}
 	center, margin := events+2, 2*math.Sqrt(events+1)
 	j.Lo, j.Hi = min(j.Lo, (center-margin)/float64(j.N)), max(j.Hi, (center+margin)/float64(j.N))
-	j.decide()
 }

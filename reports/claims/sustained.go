@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -27,11 +28,11 @@ func (j *Judged) sustained(f Facts) {
 	j.N = int64(whole.Seconds)
 	switch {
 	case !f.Recording.Open:
-		j.inconclusive("a closed loop has no planned rate")
+		j.unknown("a closed loop has no planned rate")
 		j.adviseRate(f, flow.Seconds)
 		return
 	case whole.Due == 0:
-		j.inconclusive("no %s was planned in any full second of %s", j.opName(), j.place())
+		j.unknown("no %s was planned in any full second of %s", j.opName(), j.place())
 		return
 	}
 	offered := j.offered(f, flow)
@@ -39,13 +40,14 @@ func (j *Judged) sustained(f Facts) {
 		j.Limit = offered
 	}
 	j.Value, j.Why = offered, fmt.Sprintf("kept up for %d s", whole.Seconds)
-	short, fellBehind := j.shortfall(flow)
-	if fellBehind {
-		j.Value = min(short.Rate(), offered)
+	held := offered * (1 + paceTolerance)
+	if short, fellBehind := j.shortfall(flow); fellBehind {
+		j.Value, held = min(short.Rate(), offered), min(short.Rate(), held)
 		j.Why = fmt.Sprintf("from %d s to %d s, the store completed %s of %s planned operations",
 			short.From, short.To, Thousands(round(short.Answered)), Thousands(round(short.Due)))
 	}
 	j.Lo, j.Hi, j.Confidence = j.Value, j.Value, 1
+	j.basis = new(bounds.Exactly(held))
 
 	sent := j.filter(latency.Every...)
 	sent.FullOnly = true
@@ -55,22 +57,19 @@ func (j *Judged) sustained(f Facts) {
 			j.Value = min(j.Value, whole.Rate())
 		}
 	case !strings.HasPrefix(j.Sign, ">"):
-		j.inconclusive("sustained is a lower bound: the claim must be > or >=")
+		j.unknown("sustained is a lower bound: the claim must be > or >=")
 	case !j.Holds(offered * (1 + paceTolerance)):
-		j.Verdict, j.Why = Inconclusive, j.offeredOnly(offered)
+		j.unknown("%s", j.offeredOnly(offered))
 		j.adviseRate(f, flow.Seconds)
-	case fellBehind && !j.Holds(short.Rate()):
-		j.Verdict = Missed
-	case errors > errorShare:
-		j.Verdict, j.Why = Missed, units.ShowShare(errors)+" were rejected or got no response"
+	case !j.Holds(held): // the shortfall has happened, however short the load was
+	case errors > errorShare: // no rate is sustained with that many errors
+		j.basis, j.Why = new(bounds.Exactly(0)), units.ShowShare(errors)+" were rejected or got no response"
 	case whole.Seconds < leastSeconds && j.Metric.Name == "sustained":
 		j.lackSeconds("only %d s were measured in %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
 	case j.mayFallBehind(flow):
-		j.inconclusive("the backlog grew, but too little to rule out chance")
+		j.unknown("the backlog grew, but too little to rule out chance")
 		j.wait(float64(whole.Seconds))
-	default:
-		j.Verdict = Met
 	}
 }
 

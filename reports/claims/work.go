@@ -48,9 +48,9 @@ func (j *Judged) counted(f Facts) {
 	m, _ := work.Find(j.Metric.Name) // the parser has found it
 	switch value, known := f.Work.Value(m); {
 	case f.Work == nil:
-		j.inconclusive("work is only counted in simulations, such as those of bench --simulate")
+		j.unknown("work is only counted in simulations, such as those of bench --simulate")
 	case !known:
-		j.inconclusive("it was not measured")
+		j.unknown("it was not measured")
 	default:
 		j.N = int64(f.Work.Operations)
 		j.exactly(value)
