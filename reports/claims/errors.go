@@ -3,7 +3,6 @@ package claims
 import (
 	"fmt"
 	"math"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -46,21 +45,6 @@ func (j *Judged) missByErrors(f Facts) {
 		if errors := count(history.Fail, history.Unknown); j.exceeds(errors, errorShare*due) {
 			j.missBecause(units.ShowShare(errors/due) + " were rejected or got no response")
 		}
-	}
-}
-
-// missByOutage judges a claim by its observed value if that misses it, and the store fell silent. An outage widens the confidence interval,
-// but it is a measurement like an injected fault, and not sampling noise.
-func (j *Judged) missByOutage(f Facts) {
-	const shortest, fewestMissed = time.Second, 20
-	undecided := j.Verdict == Inconclusive && !j.unsupported && j.Holds(j.Lo) != j.Holds(j.Hi)
-	if !undecided || !j.final || !j.Metric.PerOp || j.Unit == Ratio || f.Unavailable == nil || j.Partial() {
-		return
-	}
-	limitsHarm := j.Holds(0) != j.Metric.Higher
-	silence, _ := f.Unavailable(j.Phase)
-	if limitsHarm && !j.Holds(j.Value) && silence >= shortest && f.Recording.Open && f.Recording.Offered*silence.Seconds() >= fewestMissed {
-		j.missBecause("no operation succeeded for " + ShowDuration(silence))
 	}
 }
 

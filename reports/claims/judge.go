@@ -123,8 +123,8 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	default:
 		c.Metric.measurer()(&j, f)
 	}
+	j.observeOutage(f)
 	j.conclude(j.measurement())
-	j.missByOutage(f)
 	j.allowForMachine(whole)
 	j.spareStore(f)
 	j.missByErrors(f)
@@ -136,6 +136,21 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.Longer = 0 // a longer run has no longer window
 	}
 	return j
+}
+
+// observeOutage takes the observed value in place of an interval that an outage has widened. An outage is a measurement like an injected
+// fault, and not sampling noise.
+func (j *Judged) observeOutage(f Facts) {
+	const shortest, fewestMissed = time.Second, 20
+	if !j.straddles() || !j.final || !j.Metric.PerOp || j.Unit == Ratio || f.Unavailable == nil || j.Partial() {
+		return
+	}
+	limitsHarm := j.Holds(0) != j.Metric.Higher
+	silence, _ := f.Unavailable(j.Phase)
+	if limitsHarm && !j.Holds(j.Value) && silence >= shortest && f.Recording.Open && f.Recording.Offered*silence.Seconds() >= fewestMissed {
+		j.Why = "no operation succeeded for " + ShowDuration(silence)
+		j.restOn(bounds.Exactly(j.Value))
+	}
 }
 
 // coversFault reports whether a fault affected the claim's part of the load. Its seconds then differ by design, and not by chance.
