@@ -2,6 +2,7 @@ package claims
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -17,8 +18,10 @@ func (j *Judged) spareStore(f Facts) {
 		why = f.Overworked
 	case f.FewClients != "" && j.needsMoreClients(f):
 		why = f.FewClients
-	case j.Verdict == Missed && f.OwnErrors > 0 && j.holdsWithout(f.OwnErrors, f.Recording):
-		why = ownConnections
+	case j.Verdict == Missed:
+		if value, differs := j.withoutErrors(f.OwnErrors, f.Recording); differs && j.Holds(value) {
+			why = ownConnections
+		}
 	}
 	if why != "" {
 		j.Verdict, j.Why, j.Longer, j.Limited = Inconclusive, why, 0, true
@@ -27,19 +30,27 @@ func (j *Judged) spareStore(f Facts) {
 
 const ownConnections = "the errors came from Whitewater's own connections; use fewer --clients, or raise the store's connection limit"
 
-// holdsWithout reports whether a claim would hold if some of its failed operations had succeeded.
-func (j *Judged) holdsWithout(errors int64, r *latency.Recording) bool {
+// withoutErrors returns what the figure would have been if some of its failed operations had succeeded, unless that makes no difference.
+func (j *Judged) withoutErrors(errors int64, r *latency.Recording) (value float64, differs bool) {
 	failed := float64(r.Count(j.filter(history.Fail, history.Unknown)))
 	own, all := min(failed, float64(errors)), float64(max(1, j.due(r)))
 	switch {
 	case !j.Metric.PerOp || own == 0:
-		return false
+		return j.Value, false
 	case j.Unit == Share && j.Metric.Higher:
-		return j.Holds(min(1, j.Value+own/all))
+		return min(1, j.Value+own/all), true
 	case j.Unit == Share:
-		return j.Holds(max(0, j.Value-own/all))
+		return max(0, j.Value-own/all), true
 	}
-	return j.Unit == Rate && failed-own <= errorShare*all && j.Holds(j.Value*all/max(1, all-own))
+	return j.Value * all / max(1, all-own), j.Unit == Rate && failed-own <= errorShare*all
+}
+
+// highestRate returns what any store could have reached at best. It can't answer more than was offered.
+func (j *Judged) highestRate(r *latency.Recording) float64 {
+	if !r.Open || r.Span(j.Phase) == 0 {
+		return math.Inf(1)
+	}
+	return max(j.Value, j.dueRate(r)*(1+paceTolerance))
 }
 
 // looksSlow reports whether the verdict is the one that a slower store would get, too.

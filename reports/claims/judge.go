@@ -52,9 +52,9 @@ type Judged struct {
 	observed    bool          // the value is judged as it was observed, without a confidence interval
 	final       bool          // the load is over
 
-	spread string          // why the interval is as wide as it is, if that isn't chance
-	basis  *bounds.Range   // the measured range, if that isn't the interval
-	doubts []bounds.Source // about the measurement itself
+	spread string        // why the interval is as wide as it is, if that isn't chance
+	basis  *bounds.Range // the measured range, if that isn't the interval
+	doubts []bounds.Source
 }
 
 // Facts are what claims are judged on.
@@ -124,8 +124,10 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		c.Metric.measurer()(&j, f)
 	}
 	j.observeOutage(f)
-	j.conclude(j.measurement())
-	j.allowForMachine(whole)
+	if !math.IsNaN(j.Value) {
+		j.doubtDelays(whole)
+	}
+	j.conclude(j.evidence())
 	j.spareStore(f)
 	j.missByErrors(f)
 	j.allowForOmission(f)
@@ -202,8 +204,8 @@ func (j *Judged) tooSlow(r *latency.Recording) bool {
 
 const wideInterval = "the confidence interval includes the threshold"
 
-// measurement returns the evidence of the measurement alone.
-func (j *Judged) measurement() bounds.Evidence {
+// evidence returns what was gathered.
+func (j *Judged) evidence() bounds.Evidence {
 	measured := bounds.Source{Range: bounds.Between(j.Lo, j.Hi), Why: cmp.Or(j.spread, wideInterval)}
 	if j.basis != nil {
 		measured.Range = *j.basis
@@ -253,7 +255,12 @@ func (j *Judged) exactly(v float64) {
 
 // unknown notes why the measurement says nothing about the claim.
 func (j *Judged) unknown(format string, args ...any) {
-	j.doubts = append(j.doubts, bounds.Source{Range: bounds.Unlimited, Why: fmt.Sprintf(format, args...)})
+	j.doubt(bounds.Measurement, bounds.Unlimited, fmt.Sprintf(format, args...))
+}
+
+// doubt notes where else the figure may lie.
+func (j *Judged) doubt(cause bounds.Cause, where bounds.Range, why string) {
+	j.doubts = append(j.doubts, bounds.Source{Range: where, Why: why, Cause: cause})
 }
 
 func (j *Judged) inconclusive(format string, args ...any) {

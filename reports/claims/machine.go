@@ -3,33 +3,40 @@ package claims
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// This file decides whether the machine, and not the store, may have caused a verdict.
+// This file says how much of a figure the machine, and not the store, may have caused.
 
 // MachineBusy begins the reason for a verdict that the machine may explain.
 const MachineBusy = "the machine was busy: "
 
-// allowForMachine makes a verdict inconclusive if the delay that the machine or the load generator has caused is enough to explain it. A
-// delay only makes a store look slower, so a verdict that it is fast enough stands.
-func (j *Judged) allowForMachine(whole Facts) {
+// doubtDelays adds what the figure might have been if the machine and the load generator had caused no delay. A delay only makes a store look
+// slower, so a verdict that it is fast enough stands.
+func (j *Judged) doubtDelays(whole Facts) {
 	f := j.narrow(whole)
-	switch {
-	case j.Verdict == Inconclusive || f.Recording.Untimed:
-	case f.Untrusted != "" && j.latency() && (j.looksSlow(f.Recording) || !f.Recording.Open):
-		// A closed loop that is held up puts less load on the store, which may then look faster.
-		j.Verdict, j.Why, j.Longer = Inconclusive, untrustworthy+f.Untrusted, 0
-	case f.Delays == nil && f.Late == "" || !j.dependsOnDelay(whole):
-	case f.Late != "" && !j.dependsOnDelay(withoutLateness(whole)):
-		j.Verdict, j.Why, j.Longer = Inconclusive, untrustworthy+f.Late, 0
-	default:
-		j.Verdict, j.Why, j.Longer, j.Busy = Inconclusive, MachineBusy+DescribeDelay(delayOfLoad(whole)), 0, true
+	if f.Untrusted != "" && j.latency() {
+		j.doubt(bounds.Scope, bounds.Exactly(0), untrustworthy+f.Untrusted)
+		if !f.Recording.Open { // a closed loop that is held up puts less load on the store, which may then look faster
+			j.doubt(bounds.Scope, bounds.Unlimited, untrustworthy+f.Untrusted)
+		}
+	}
+	if f.Delays != nil {
+		for _, value := range j.withoutDelays(withoutLateness(whole)) {
+			j.doubt(bounds.Machine, bounds.Exactly(value), MachineBusy+DescribeDelay(delayOfLoad(whole)))
+		}
+	}
+	if f.Late != "" {
+		for _, value := range j.withoutDelays(whole) {
+			j.doubt(bounds.Scope, bounds.Exactly(value), untrustworthy+f.Late)
+		}
 	}
 }
 
@@ -40,40 +47,36 @@ func withoutLateness(f Facts) Facts {
 	return f
 }
 
-// dependsOnDelay reports whether the claim might have had the opposite verdict without the delays.
-func (j *Judged) dependsOnDelay(whole Facts) bool {
+// withoutDelays returns other values that the figure might have had without the delays.
+func (j *Judged) withoutDelays(whole Facts) (values []float64) {
 	if j.Unit == Ratio {
-		return j.ratioDependsOnDelay(whole)
+		return j.ratiosWithoutDelays(whole)
 	}
 	f := j.narrow(whole)
-	if j.Verdict == Missed && j.holdsWithout(j.stalledTimeouts(f), f.Recording) {
-		return true
-	}
-	if !j.looksSlow(f.Recording) {
-		return false
+	if value, differs := j.withoutErrors(j.stalledTimeouts(f), f.Recording); differs {
+		values = append(values, value)
 	}
 	undelayed := j.undelayed(f)
-	return !math.IsNaN(undelayed) && j.Holds(undelayed) != j.Holds(j.Value) && j.Holds(j.Value) == (j.Verdict == Met)
+	if j.Unit == Rate {
+		undelayed = min(undelayed, j.highestRate(f.Recording))
+	}
+	if !math.IsNaN(undelayed) && j.Holds(undelayed) != j.Holds(j.Value) {
+		values = append(values, undelayed)
+	}
+	return values
 }
 
-// ratioDependsOnDelay is dependsOnDelay for a ratio of two phases. Delaying one of them can miss the claim, and delaying the other can meet
+// ratiosWithoutDelays is withoutDelays for a ratio of two phases. Delaying one of them can miss the claim, and delaying the other can meet
 // it. If both are delayed alike, that cancels out, so the claim is still met.
-func (j *Judged) ratioDependsOnDelay(whole Facts) bool {
+func (j *Judged) ratiosWithoutDelays(whole Facts) []float64 {
 	own, base := &j.sides[0], &j.sides[1]
 	ownFacts, baseFacts := own.narrow(whole), base.narrow(whole)
-	if j.Verdict == Met {
-		const clearly = .05
-		ownShare, baseShare := own.lostShare(ownFacts), base.lostShare(baseFacts)
-		if max(ownShare, baseShare) < 2*min(ownShare, baseShare)+clearly {
-			return false
-		}
+	const clearly = .05
+	ownShare, baseShare := own.lostShare(ownFacts), base.lostShare(baseFacts)
+	if j.Holds(j.Value) && max(ownShare, baseShare) < 2*min(ownShare, baseShare)+clearly {
+		return nil
 	}
-	for _, ratio := range []float64{own.undelayed(ownFacts) / base.Value, own.Value / base.undelayed(baseFacts)} {
-		if !math.IsNaN(ratio) && j.Holds(ratio) != (j.Verdict == Met) {
-			return true
-		}
-	}
-	return false
+	return slices.DeleteFunc([]float64{own.undelayed(ownFacts) / base.Value, own.Value / base.undelayed(baseFacts)}, math.IsNaN)
 }
 
 // stalledTimeouts counts the claim's operations that got no response while the disk or the whole machine stood still for most of their wait.
