@@ -6,25 +6,23 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// spareStore makes a verdict inconclusive that may come from a limit of Whitewater, and not from the store.
-func (j *Judged) spareStore(f Facts) {
-	why := ""
-	switch {
-	case j.Verdict == Inconclusive:
-	case f.Overworked != "" && j.Unit == Rate && j.looksSlow(f.Recording):
-		why = f.Overworked
-	case f.FewClients != "" && j.needsMoreClients(f):
-		why = f.FewClients
-	case j.Verdict == Missed:
-		if value, differs := j.withoutErrors(f.OwnErrors, f.Recording); differs && j.Holds(value) {
-			why = ownConnections
+// doubtOwnLimits adds what the figure might have been if Whitewater had had enough CPU time, clients, and connections.
+func (j *Judged) doubtOwnLimits(f Facts) {
+	r := f.Recording
+	if f.Overworked != "" && j.Unit == Rate {
+		j.doubt(bounds.Whitewater, bounds.Exactly(j.highestRate(r)), f.Overworked)
+	}
+	if f.FewClients != "" {
+		if where, differs := j.withEnoughClients(f); differs {
+			j.doubt(bounds.Whitewater, where, f.FewClients)
 		}
 	}
-	if why != "" {
-		j.Verdict, j.Why, j.Longer, j.Limited = Inconclusive, why, 0, true
+	if value, differs := j.withoutErrors(f.OwnErrors, r); differs {
+		j.doubt(bounds.Whitewater, bounds.Exactly(value), ownConnections)
 	}
 }
 
@@ -53,44 +51,33 @@ func (j *Judged) highestRate(r *latency.Recording) float64 {
 	return max(j.Value, j.dueRate(r)*(1+paceTolerance))
 }
 
-// looksSlow reports whether the verdict is the one that a slower store would get, too.
-func (j *Judged) looksSlow(r *latency.Recording) bool {
-	if j.Verdict == Missed {
-		return j.tooSlow(r)
-	}
-	return j.Unit == Rate && j.Holds(0) || j.Unit == Duration && !j.Holds(0)
-}
-
-// needsMoreClients reports whether the verdict might be another one if no operation had waited for a client.
-func (j *Judged) needsMoreClients(f Facts) bool {
+// withEnoughClients returns where the figure might lie if no operation had waited for a client, unless that makes no difference.
+func (j *Judged) withEnoughClients(f Facts) (where bounds.Range, differs bool) {
 	r := f.Recording
 	switch {
 	case j.Metric.Gap: // clients that are stuck don't notice that the store is back, but only until they give up
-		if !j.looksSlow(r) || !r.Delayed(latency.All, j.Phase) {
-			return false
-		}
 		stuck := float64(r.Latency(latency.All, latency.All, latency.Send).Max())
-		return j.Holds(max(0, j.Lo-2*stuck)) == j.Holds(0)
+		return bounds.Exactly(max(0, j.Lo-2*stuck)), r.Delayed(latency.All, j.Phase)
 	case !j.Metric.PerOp:
-		return false
+		return where, false
 	case j.Unit == Ratio:
-		return r.Delayed(j.Op, latency.All)
+		return bounds.Unlimited, r.Delayed(j.Op, latency.All)
 	case !r.Delayed(j.Op, j.Phase):
-		return false
-	case j.Unit == Share: // fewer requests met the trouble than would have
-		limit, value := j.Limit, j.Value
-		if j.Metric.Higher {
-			limit, value = 1-limit, 1-value
-		}
-		if j.exceedsBudgetAnyway(r, limit) {
-			return false
-		}
-		return limit > 0 && (value > 0 || r.LeftShare() > errorShare)
+		return where, false
 	case j.Unit == Duration:
-		least := max(j.withoutWaits(r), j.leastBySilence(f))
-		return j.looksSlow(r) && j.Holds(float64(least)) != (j.Verdict == Met)
+		return bounds.Exactly(min(j.Value, float64(max(j.withoutWaits(r), j.leastBySilence(f))))), true
+	case j.Unit == Rate:
+		return bounds.Exactly(j.highestRate(r)), true
 	}
-	return j.looksSlow(r)
+	// Fewer requests met the trouble than would have, but the errors of those that were sent have happened.
+	errors := float64(r.Count(j.filter(history.Fail, history.Unknown))) / float64(max(1, j.due(r)))
+	switch j.Metric.Name {
+	case "availability":
+		return bounds.Between(0, complement(errors)), j.Value < 1 || r.LeftShare() > errorShare
+	case "error_rate":
+		return bounds.Between(errors, 1), j.Value > 0 || r.LeftShare() > errorShare
+	}
+	return bounds.Between(0, 1), j.Value > 0 || r.LeftShare() > errorShare
 }
 
 // withoutWaits returns the least that the claim's latency would have been with enough clients. It counts from sending, and as if
@@ -124,14 +111,6 @@ func (j *Judged) leastBySilence(f Facts) time.Duration {
 		silence -= r.Latency(latency.All, latency.All, latency.Send).Max()
 	}
 	return silence - time.Duration((1-j.Metric.Quantile)*float64(r.Span(j.Phase)))
-}
-
-// exceedsBudgetAnyway reports whether the errors of the operations that were sent exceed an error budget by themselves.
-func (j *Judged) exceedsBudgetAnyway(r *latency.Recording, budget float64) bool {
-	if j.Metric.Name != "error_rate" && j.Metric.Name != "availability" {
-		return false
-	}
-	return float64(r.Count(j.filter(history.Fail, history.Unknown))) > budget*float64(j.due(r))
 }
 
 // allowForOmission keeps a closed loop from meeting a claim by coordinated omission: while a fault stalls its clients, they don't send

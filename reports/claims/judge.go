@@ -126,9 +126,9 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	j.observeOutage(f)
 	if !math.IsNaN(j.Value) {
 		j.doubtDelays(whole)
+		j.doubtOwnLimits(f)
 	}
 	j.conclude(j.evidence())
-	j.spareStore(f)
 	j.missByErrors(f)
 	j.allowForOmission(f)
 	j.requireWholeScope(f.Recording, whole.Recording)
@@ -185,22 +185,6 @@ func (c Claim) place() string {
 
 // latency reports whether the claim rests on the generator having been on time to the millisecond.
 func (c Claim) latency() bool { return c.Metric.PerOp && c.Unit == Duration }
-
-// tooSlow reports whether a faster machine might have met a claim that was missed. It would not have answered more than was offered.
-func (j *Judged) tooSlow(r *latency.Recording) bool {
-	switch j.Unit {
-	case Duration, Elections:
-		return j.Holds(0)
-	case Ratio: // other programs may have disturbed only one of the two phases
-		return j.Metric.Unit != Bytes
-	case Rate:
-		if r.Open && r.Span(j.Phase) > 0 {
-			return !j.Holds(0) && j.Holds(j.dueRate(r)*(1+paceTolerance))
-		}
-		return !j.Holds(0)
-	}
-	return false
-}
 
 const wideInterval = "the confidence interval includes the threshold"
 

@@ -147,7 +147,7 @@ func (j *Judged) explainMissedRate(r *latency.Recording) {
 	switch {
 	case r.LeftShare() > errorShare || r.Flow(j.Op, j.Phase).Growing():
 		j.Why = fmt.Sprintf("the store handled about %s/s of the %s/s that were planned", Thousands(round(j.Value)), Thousands(round(r.Offered)))
-	case !j.Holds(0) && !j.tooSlow(r):
+	case !j.Holds(0) && !j.Holds(j.highestRate(r)):
 		j.Why = j.offeredOnly(j.dueRate(r))
 	}
 }
