@@ -3,16 +3,18 @@ package claims
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 )
 
-// missByErrors decides an inconclusive claim about speed if the store's errors alone rule it out. A rejected operation has no latency, but it
-// wasn't served within any limit. Otherwise, a slow store could escape its verdict by failing requests.
-func (j *Judged) missByErrors(f Facts) {
+// proveByErrors bounds a figure about speed by the store's errors. A rejected operation has no latency, but it wasn't served within any
+// limit. Otherwise, a slow store could escape its verdict by failing requests.
+func (j *Judged) proveByErrors(f Facts) {
 	r := f.Recording
-	if j.Verdict != Inconclusive || !j.final || !j.Metric.PerOp || r.Untimed {
+	if !j.final || !j.Metric.PerOp || r.Untimed {
 		return
 	}
 	due := float64(j.due(r))
@@ -20,30 +22,30 @@ func (j *Judged) missByErrors(f Facts) {
 	count := func(outcomes ...history.Outcome) float64 {
 		return float64(max(0, r.Count(j.filter(outcomes...))-f.OwnErrors))
 	}
+	rejected := count(history.Fail)
 	switch {
 	case j.Metric.Unit == Duration && j.Holds(0) && j.Metric.Name != "stddev":
 		allowed := errorShare
 		if j.Metric.Quantile > 0 {
 			allowed = 1 - j.Metric.Quantile
 		}
-		rejected := count(history.Fail)
 		// Slow operations come in bursts, so unless the rejections are a large part, the confidence interval has the last word.
 		if rejected == 0 || !j.observed && 2*rejected <= allowed*due {
 			return
 		}
-		if late := j.lateCount(f); j.exceeds(rejected+late, allowed*due) {
-			j.missBecause(fmt.Sprintf("%s were rejected", units.ShowShare(rejected/due)))
-			if late > 0 {
-				j.Why += fmt.Sprintf(", and %s took longer", units.ShowShare(late/due))
-			}
+		why, late := units.ShowShare(rejected/due)+" were rejected", j.lateCount(f)
+		if late > 0 {
+			why += fmt.Sprintf(", and %s took longer", units.ShowShare(late/due))
 		}
-	case j.Metric.Name == "sustained" && j.Busy:
-		if rejected := count(history.Fail); j.exceeds(rejected, errorShare*due) {
-			j.missBecause(units.ShowShare(rejected/due) + " were rejected")
+		if j.exceeds(rejected+late, allowed*due) {
+			j.prove(bounds.AtLeast(math.Nextafter(j.Limit, math.Inf(1))), why)
 		}
-	case j.Metric.Name == "sustained" && j.Limited && f.Overworked == "":
+	case j.Metric.Name != "sustained" || j.basis == nil || !j.Holds(j.highestRate(r)): // nothing was measured, or too little was offered
+	case j.exceeds(rejected, errorShare*due):
+		j.prove(bounds.AtMost(0), units.ShowShare(rejected/due)+" were rejected")
+	case f.Overworked == "" && !slices.ContainsFunc(j.doubts, func(d bounds.Source) bool { return d.Cause == bounds.Machine }):
 		if errors := count(history.Fail, history.Unknown); j.exceeds(errors, errorShare*due) {
-			j.missBecause(units.ShowShare(errors/due) + " were rejected or got no response")
+			j.prove(bounds.AtMost(0), units.ShowShare(errors/due)+" were rejected or got no response")
 		}
 	}
 }
@@ -64,9 +66,4 @@ func (j *Judged) lateCount(f Facts) (count float64) {
 // exceeds reports whether a count of operations is above a limit, and not just by chance.
 func (j *Judged) exceeds(count, limit float64) bool {
 	return count > limit && (j.observed || !byChance(count, limit))
-}
-
-func (j *Judged) missBecause(why string) {
-	j.Verdict, j.Why, j.Longer, j.Busy, j.Limited = Missed, why, 0, false, false
-	j.Lo, j.Hi = math.NaN(), math.NaN() // not what it rests on
 }

@@ -55,6 +55,7 @@ type Judged struct {
 	spread string        // why the interval is as wide as it is, if that isn't chance
 	basis  *bounds.Range // the measured range, if that isn't the interval
 	doubts []bounds.Source
+	proofs []bounds.Source
 }
 
 // Facts are what claims are judged on.
@@ -128,8 +129,8 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.doubtDelays(whole)
 		j.doubtOwnLimits(f)
 	}
+	j.proveByErrors(f)
 	j.conclude(j.evidence())
-	j.missByErrors(f)
 	j.allowForOmission(f)
 	j.requireWholeScope(f.Recording, whole.Recording)
 	j.requireAllMembers(f.Statuses)
@@ -196,7 +197,7 @@ func (j *Judged) evidence() bounds.Evidence {
 	} else if measured.Range == bounds.Unlimited {
 		measured.Why = "no data"
 	}
-	return bounds.Evidence{Value: j.Value, Measured: measured, Doubts: j.doubts}
+	return bounds.Evidence{Value: j.Value, Measured: measured, Doubts: j.doubts, Proofs: j.proofs}
 }
 
 // conclude sets the verdict, with its reason and its advice.
@@ -245,6 +246,11 @@ func (j *Judged) unknown(format string, args ...any) {
 // doubt notes where else the figure may lie.
 func (j *Judged) doubt(cause bounds.Cause, where bounds.Range, why string) {
 	j.doubts = append(j.doubts, bounds.Source{Range: where, Why: why, Cause: cause})
+}
+
+// prove notes where the figure must lie.
+func (j *Judged) prove(where bounds.Range, why string) {
+	j.proofs = append(j.proofs, bounds.Source{Range: where, Why: why})
 }
 
 func (j *Judged) inconclusive(format string, args ...any) {
