@@ -2,6 +2,7 @@ package claims
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"time"
 
@@ -113,20 +114,22 @@ func (j *Judged) leastBySilence(f Facts) time.Duration {
 	return silence - time.Duration((1-j.Metric.Quantile)*float64(r.Span(j.Phase)))
 }
 
-// allowForOmission keeps a closed loop from meeting a claim by coordinated omission: while a fault stalls its clients, they don't send
-// the requests that would have been slow or failed.
-func (j *Judged) allowForOmission(f Facts) {
-	if j.Verdict != Met || f.Recording.Open || !j.Metric.PerOp || !j.coversFault(f.Recording) {
+// doubtOmission allows for coordinated omission: while a fault stalls the clients of a closed loop, they don't send the requests that would
+// have been slow or failed.
+func (j *Judged) doubtOmission(f Facts) {
+	const stall = time.Second
+	if f.Recording.Open || !j.Metric.PerOp || !j.coversFault(f.Recording) {
 		return
 	}
-	const stall = time.Second
 	longest := j.histogram(f).Max()
-	worst := 1.0
-	if j.Metric.Higher {
-		worst = 0
-	}
-	understated := j.Unit == Duration && !j.Holds(float64(longest)) || j.Unit == Share && j.Value != 1-worst && !j.Holds(worst)
-	if understated && longest >= stall {
-		j.inconclusive("a closed loop sends few requests while the store stalls, as it did for %s; use a --rate", ShowDuration(longest))
+	why := fmt.Sprintf("a closed loop sends few requests while the store stalls, as it did for %s; use a --rate", ShowDuration(longest))
+	switch {
+	case longest < stall:
+	case j.Unit == Duration:
+		j.doubt(bounds.Scope, bounds.Exactly(float64(longest)), why)
+	case j.Unit == Share && j.Metric.Higher && j.Value < 1:
+		j.doubt(bounds.Scope, bounds.Exactly(0), why)
+	case j.Unit == Share && !j.Metric.Higher && j.Value > 0:
+		j.doubt(bounds.Scope, bounds.Exactly(1), why)
 	}
 }

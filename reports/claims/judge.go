@@ -128,10 +128,10 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	if !math.IsNaN(j.Value) {
 		j.doubtDelays(whole)
 		j.doubtOwnLimits(f)
+		j.doubtOmission(f)
 	}
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
-	j.allowForOmission(f)
 	j.requireWholeScope(f.Recording, whole.Recording)
 	j.requireAllMembers(f.Statuses)
 	j.trimInterval(f.Recording)
