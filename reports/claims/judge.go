@@ -129,11 +129,10 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.doubtDelays(whole)
 		j.doubtOwnLimits(f)
 		j.doubtOmission(f)
+		j.doubtScope(whole)
 	}
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
-	j.requireWholeScope(f.Recording, whole.Recording)
-	j.requireAllMembers(f.Statuses)
 	j.trimInterval(f.Recording)
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
@@ -251,10 +250,6 @@ func (j *Judged) doubt(cause bounds.Cause, where bounds.Range, why string) {
 // prove notes where the figure must lie.
 func (j *Judged) prove(where bounds.Range, why string) {
 	j.proofs = append(j.proofs, bounds.Source{Range: where, Why: why})
-}
-
-func (j *Judged) inconclusive(format string, args ...any) {
-	j.Verdict, j.Why = Inconclusive, fmt.Sprintf(format, args...)
 }
 
 func (j *Judged) lackSeconds(format string, args ...any) {

@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"fmt"
 	"maps"
 	"math"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -73,20 +75,32 @@ func (c Claim) narrow(f Facts) Facts {
 	return f
 }
 
-// requireWholeScope keeps a claim from being met by only a part of what it is about. whole is nil while the load runs.
-func (j *Judged) requireWholeScope(part, whole *latency.Recording) {
+// doubtScope keeps a claim from being met by only a part of what it is about. The rest isn't expected to make up for a miss.
+func (j *Judged) doubtScope(whole Facts) {
+	if why := j.missingPart(whole); why != "" && j.Holds(j.Value) {
+		j.doubt(bounds.Scope, bounds.Unlimited, why)
+	}
+}
+
+// missingPart says which part of the claim's time window, operations, or members wasn't measured, or returns "".
+func (j *Judged) missingPart(whole Facts) string {
 	const slack = 500 * time.Millisecond // a load may end with its last operation
-	switch {
-	case j.Verdict != Met || whole == nil:
-	case j.To > whole.Length+slack:
-		j.inconclusive("the load ended after %s, before the end of the time window", ShowDuration(whole.Length))
-	case j.Member != "" && j.Metric.PerOp && whole.LeftShare() > errorShare:
-		j.inconclusive("%s operations were never sent, and some may have been meant for %s", Thousands(whole.LeftCount()), j.Member)
+	switch r := whole.Recording; {
+	case r == nil: // the load still runs
+	case j.To > r.Length+slack:
+		return fmt.Sprintf("the load ended after %s, before the end of the time window", ShowDuration(r.Length))
+	case j.Member != "" && j.Metric.PerOp && r.LeftShare() > errorShare:
+		return fmt.Sprintf("%s operations were never sent, and some may have been meant for %s", Thousands(r.LeftCount()), j.Member)
 	case j.Member != "" && j.Metric.Unit == Share:
-		if seconds := longestLull(part.Flow(j.Op, j.Phase)); seconds > 0 {
-			j.inconclusive("%s got no requests for %d s, so its availability in that time is unknown", j.Member, seconds)
+		if seconds := longestLull(j.narrow(whole).Recording.Flow(j.Op, j.Phase)); seconds > 0 {
+			return fmt.Sprintf("%s got no requests for %d s, so its availability in that time is unknown", j.Member, seconds)
+		}
+	case j.Metric.OfMembers:
+		if node := withoutUsage(j.narrow(whole).Statuses); node != "" {
+			return fmt.Sprintf("it was not measured on %s", node)
 		}
 	}
+	return ""
 }
 
 // longestLull returns the most seconds in a row in which nothing was due, or 0 if random arrivals can explain them. A member gets no
@@ -106,11 +120,8 @@ func longestLull(flow latency.Flow) (longest int) {
 	return longest
 }
 
-// requireAllMembers keeps a claim about resource usage from being met without a member that was up, but never reported any.
-func (j *Judged) requireAllMembers(statuses []history.Status) {
-	if j.Verdict != Met || !j.Metric.OfMembers {
-		return
-	}
+// withoutUsage returns a member that was up, but never reported any resource usage, or "".
+func withoutUsage(statuses []history.Status) history.NodeID {
 	reported := map[history.NodeID]bool{}
 	for _, s := range statuses {
 		if s.Up && s.Usage != nil {
@@ -119,8 +130,8 @@ func (j *Judged) requireAllMembers(statuses []history.Status) {
 	}
 	for _, node := range slices.Sorted(maps.Keys(reported)) {
 		if !reported[node] {
-			j.inconclusive("it was not measured on %s", node)
-			return
+			return node
 		}
 	}
+	return ""
 }
