@@ -14,7 +14,7 @@ import (
 // limit. Otherwise, a slow store could escape its verdict by failing requests.
 func (j *Judged) proveByErrors(f Facts) {
 	r := f.Recording
-	if !j.final || !j.Metric.PerOp || r.Untimed {
+	if !j.final || !j.Metric.PerOp || r.Untimed || f.Withheld != "" {
 		return
 	}
 	due := float64(j.due(r))

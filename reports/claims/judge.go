@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
@@ -92,6 +93,10 @@ type Facts struct {
 	FewClients, Overworked string
 	// OwnErrors counts the operations that failed because the load had used up a member's connections.
 	OwnErrors int64
+	// Withheld says why the store didn't get the planned load, or why errors may not be its own. No figure then describes it.
+	Withheld string
+	// Members are those of the cluster; nil = they aren't known.
+	Members []history.NodeID
 	// Busy says what took processor time from the store.
 	//
 	// Deprecated: Use Delays.
@@ -114,6 +119,12 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.final = !f.Running
 	j.observed = j.final && (c.coversFault(f.Recording) || c.Sign == "==")
+	if c.Member != "" && len(f.Members) > 0 && !slices.Contains(f.Members, c.Member) {
+		j.unknown("there is no member %s, only %s", c.Member, verdict.NodeList(f.Members))
+	}
+	if f.Withheld != "" {
+		j.doubt(bounds.Whitewater, bounds.Unlimited, f.Withheld)
+	}
 	switch {
 	case c.Metric.Name == "checks":
 		j.checks(f.Checks)
@@ -201,8 +212,8 @@ func (j *Judged) evidence() bounds.Evidence {
 
 // conclude sets the verdict, with its reason and its advice.
 func (j *Judged) conclude(e bounds.Evidence) {
-	verdict, reason := e.Decide(j.Holds, j.Limit)
-	j.Verdict = Verdict(verdict)
+	decided, reason := e.Decide(j.Holds, j.Limit)
+	j.Verdict = Verdict(decided)
 	if reason != nil {
 		j.Why, j.Busy, j.Limited = reason.Why, reason.Cause == bounds.Machine, reason.Cause == bounds.Whitewater
 	}

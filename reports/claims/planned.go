@@ -70,7 +70,7 @@ func (j *Judged) allowForDraw(f Facts) {
 func (j *Judged) acceptPlannedRate(f Facts) {
 	held := *j
 	held.sustained(f)
-	keptUp := held.doubts == nil && j.Holds(held.basis.Lo)
+	keptUp := len(held.doubts) == len(j.doubts) && j.Holds(held.basis.Lo)
 	if !keptUp || held.Value*(1+1e-9) < j.Limit || j.served(f.Recording) < 1-errorShare {
 		return
 	}

@@ -2,12 +2,10 @@ package summary
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -20,6 +18,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Untrusted: s.exceeded(generatorCPU, programCPU), Late: s.exceeded(sentLate, garbageCollection), LongestPause: s.Fidelity.GCPauseMax,
 		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
 		OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h),
+		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes,
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)
@@ -76,14 +75,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase).Length()) {
 			facts.FewClients = ""
 		}
-		judged := claims.Judge(c, facts, nil)
-		if why := cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)); why != "" { // the figures describe that, and not the store
-			judged.Verdict, judged.Why, judged.Longer, judged.Limited = claims.Inconclusive, why, 0, true
-		}
-		if c.Member != "" && len(h.Meta.Nodes) > 0 && !slices.Contains(h.Meta.Nodes, c.Member) {
-			judged.Why = fmt.Sprintf("there is no member %s, only %s", c.Member, verdict.NodeList(h.Meta.Nodes))
-		}
-		s.Claims = append(s.Claims, judged)
+		s.Claims = append(s.Claims, claims.Judge(c, facts, nil))
 	}
 	s.acceptClaimedOutage(facts)
 	s.delayed = s.delayedShares(facts, t.claims)
