@@ -46,7 +46,7 @@ func (j *Judged) withoutErrors(errors int64, r *latency.Recording) (value float6
 
 // highestRate returns what any store could have reached at best. It can't answer more than was offered.
 func (j *Judged) highestRate(r *latency.Recording) float64 {
-	if !r.Open || r.Span(j.Phase) == 0 {
+	if !r.Open || r.Span(j.Phase) == 0 || j.HeldRate {
 		return math.Inf(1)
 	}
 	return max(j.Value, j.dueRate(r)*(1+paceTolerance))

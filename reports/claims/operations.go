@@ -134,6 +134,7 @@ func (j *Judged) rate(f Facts) {
 	}
 	if !j.Holds(j.Lo) || !j.Holds(j.Hi) {
 		j.acceptPlannedRate(f)
+		j.measureByBacklog(f)
 	}
 }
 

@@ -1,9 +1,12 @@
 package claims
 
 import (
+	"cmp"
 	"math"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/text/heldrate"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -81,5 +84,34 @@ func (j *Judged) acceptPlannedRate(f Facts) {
 	if longEnough && whole.Growth() <= min(flow.Noise+paceTolerance*whole.Due, doubtfulShare*whole.Due) {
 		j.Why = "kept up with the planned " + j.Show(held.Value)
 		j.restOn(*held.basis)
+	}
+}
+
+// measureByBacklog measures the claim that --find-max has added by the share of the load that the store has served. Random arrivals make
+// the rate's interval wide and may fall short of the plan, and neither says anything about the store.
+func (j *Judged) measureByBacklog(f Facts) {
+	if !j.HeldRate || j.basis != nil && j.Holds(j.basis.Lo) {
+		return
+	}
+	r := f.Recording
+	flow := r.Flow(latency.All, latency.All)
+	worst := flow.Trend()
+	if worst.Due == 0 || len(flow.Seconds) < Block {
+		return
+	}
+	// The trend misses an outage in the first or last seconds. The whole flow has that, apart from what was rightly in flight at its end.
+	if worst.Answered >= heldrate.Share*worst.Due {
+		worst = flow.Whole()
+		worst.Answered += flow.Noise + r.Offered*r.Latency(latency.All, latency.All, latency.Send).Quantile(.5).Seconds()
+	}
+	served := j.Limit / heldrate.Share * worst.Answered / worst.Due
+	j.restOn(bounds.Exactly(served))
+	if j.Holds(served) {
+		j.Why = "the store kept up with the planned rate"
+		return
+	}
+	j.Why = cmp.Or(j.Why, "the store did not keep up with the planned rate")
+	if d := f.Delays.During(r.Start+time.Duration(worst.From)*time.Second, r.Start+time.Duration(worst.To)*time.Second); d.Member > 0 {
+		j.doubt(bounds.Machine, bounds.Exactly(served/(1-d.Share(d.Member))), MachineBusy+DescribeDelay(d))
 	}
 }

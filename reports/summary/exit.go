@@ -152,7 +152,6 @@ func (s *Summary) conclude(h *history.History, opts Options) {
 	if cause := cmp.Or(checker.Shortage(h), crashAfterRefusal(h)); cause != "" { // it comes first, because it explains what else went wrong
 		opts.Environment = strings.TrimSuffix(cause+"\n"+opts.Environment, "\n")
 	}
-	s.judgeHeldRate()
 	s.account(h)
 	_, blocked := s.blockingGap()
 	f := Findings{
