@@ -70,14 +70,24 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	if s.Measured() || s.Work != nil {
 		s.figures = claims.Figures(facts, t.claims)
 	}
-	for _, c := range t.claims {
+	s.Claims = slices.Grow(s.Claims, len(t.claims))[:len(t.claims)]
+	for i, c := range t.claims {
+		if c.Unit == claims.Truth {
+			continue
+		}
 		facts := facts
 		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase).Length()) {
 			facts.FewClients = ""
 		}
-		s.Claims = append(s.Claims, claims.Judge(c, facts, nil))
+		s.Claims[i] = claims.Judge(c, facts, nil)
 	}
-	s.acceptClaimedOutage(facts)
+	s.acceptClaimedOutage()
+	facts.Checks = s.Checks
+	for i, c := range t.claims { // that outage may have decided a check, so claims about checks come last
+		if c.Unit == claims.Truth {
+			s.Claims[i] = claims.Judge(c, facts, nil)
+		}
+	}
 	s.delayed = s.delayedShares(facts, t.claims)
 }
 

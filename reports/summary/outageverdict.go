@@ -31,21 +31,14 @@ func (s *Summary) outageExplainsGaps(h *history.History) bool {
 }
 
 // acceptClaimedOutage passes the check "activity" if its only doubt is an outage that has ended, and is within a limit that the user has set.
-func (s *Summary) acceptClaimedOutage(facts claims.Facts) {
+func (s *Summary) acceptClaimedOutage() {
 	limit := slices.IndexFunc(s.Claims, func(c claims.Judged) bool {
 		return c.Verdict == claims.Met && c.Metric.Gap && c.Holds(0) && c.Holds(float64(s.silence.Length()))
 	})
 	if limit < 0 || s.silence.Length() == 0 || s.silence.To >= s.loadEnd() {
 		return
 	}
-	checks, accepted := health.AcceptOutage(s.Checks, "the outage is within the limit of the claim "+s.Claims[limit].Expr)
-	if !accepted {
-		return
-	}
-	s.Checks, facts.Checks = checks, checks
-	for i, c := range s.Claims {
-		if c.Unit == claims.Truth {
-			s.Claims[i] = claims.Judge(c.Claim, facts, nil)
-		}
+	if checks, accepted := health.AcceptOutage(s.Checks, "the outage is within the limit of the claim "+s.Claims[limit].Expr); accepted {
+		s.Checks = checks
 	}
 }
