@@ -35,19 +35,19 @@ func newTree() *tree { return &tree{mark: orphanWatchdog.acquire()} }
 // A daemon is then missed if it has detached in the meantime, which takes a few milliseconds in which the harness gets no CPU.
 func (t *tree) forkRoot(cmd *exec.Cmd) error {
 	if forkHeld(cmd, t.setMark) {
-		t.root = cmd.Process.Pid
+		orphanWatchdog.setRoot(t, cmd.Process.Pid)
 		return nil
 	}
 	if err := fork(cmd); err != nil {
 		return err
 	}
-	t.root = cmd.Process.Pid
+	orphanWatchdog.setRoot(t, cmd.Process.Pid)
 	t.setMark(t.root)
 	t.list() // this marks the processes that the root has already started
 	return nil
 }
 
-func (t *tree) release() { orphanWatchdog.release() }
+func (t *tree) release() { orphanWatchdog.release(t) }
 
 // setMark may fail, for example if the hard limit is lower. The process is then only found by its parent or its group.
 func (t *tree) setMark(pid int) {
@@ -159,11 +159,8 @@ func (p *Process) PIDs() []int {
 	}
 	sockets := map[int]int{}
 	for _, pid := range pids {
-		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid)) // the pattern is valid
-		for _, file := range files {
-			if target, _ := os.Readlink(file); strings.HasPrefix(target, "socket:") {
-				sockets[pid]++
-			}
+		if count := len(socketsOf(pid)); count > 0 {
+			sockets[pid] = count
 		}
 	}
 	if len(sockets) == 0 {

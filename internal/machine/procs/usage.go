@@ -16,12 +16,20 @@ type Usage struct {
 }
 
 type process struct {
-	parent int
-	cpu    time.Duration // with that of the children that it has waited for
+	parent  int
+	cpu     time.Duration // with that of the children that it has waited for
+	adopted bool          // its parent doesn't wait for it
 }
 
 // kernelThreads is the pid of the parent of Linux's own threads, unless this is a container.
 const kernelThreads = 2
+
+// Adopt makes a process count as a child of another one, unless it already is a descendant.
+func (u Usage) Adopt(pid, parent int) {
+	if p, alive := u.processes[pid]; alive && !u.below(pid, parent) && !u.below(parent, pid) {
+		u.processes[pid] = process{parent: parent, cpu: p.cpu, adopted: true}
+	}
+}
 
 // Spent returns the processor time that a process and its descendants have used since an earlier moment.
 func (u Usage) Spent(since Usage, pid int) (cpu time.Duration) {
@@ -44,7 +52,7 @@ func (u Usage) includes(since Usage, pid, root int) bool {
 	if _, alive := u.processes[pid]; alive {
 		return u.below(pid, root)
 	}
-	return u.below(since.processes[pid].parent, root)
+	return !since.processes[pid].adopted && u.below(since.processes[pid].parent, root)
 }
 
 // Others returns the processor time that programs other than a process and its descendants have used since an earlier moment. The

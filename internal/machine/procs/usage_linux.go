@@ -12,7 +12,8 @@ import (
 // clockTick is the unit of times in /proc (USER_HZ).
 const clockTick = 10 * time.Millisecond
 
-// ReadUsage returns the usage until now, or false if the system doesn't provide it.
+// ReadUsage returns the usage until now, or false if the system doesn't provide it. A process with the mark of a tree counts as a
+// descendant of its root even if it has detached, as it does for faults.
 func ReadUsage() (Usage, bool) {
 	machine, err := os.ReadFile("/proc/stat")
 	if err != nil {
@@ -32,6 +33,12 @@ func ReadUsage() (Usage, bool) {
 		if fields, err := stat("/proc/" + entry.Name() + "/stat"); err == nil { // otherwise it has ended
 			parent, _ := strconv.Atoi(fields[1])
 			u.processes[pid] = process{parent: parent, cpu: ticks(fields[11:15])}
+		}
+	}
+	roots := orphanWatchdog.rootsByMark()
+	for pid := range u.processes {
+		if root, marked := roots[markOf(pid)]; marked {
+			u.Adopt(pid, root)
 		}
 	}
 	return u, err == nil && u.All > 0

@@ -12,3 +12,6 @@ func ReadActivity([]int) Activity { return Activity{} }
 
 // Totals returns zeros, for the same reason.
 func (*Process) Totals() levers.Totals { return levers.Totals{} }
+
+// Listening returns none, for the same reason.
+func Listening(uint16) []int { return nil }

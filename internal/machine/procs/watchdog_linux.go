@@ -5,6 +5,7 @@ package procs
 import (
 	"crypto/rand"
 	"encoding/binary"
+	"maps"
 	"os"
 	"os/exec"
 	"strconv"
@@ -21,9 +22,10 @@ type watchdog struct {
 	serial uint64
 	trees  int // that haven't been released
 	shell  *exec.Cmd
+	roots  map[uint64]int // of those trees, by their marks
 }
 
-var orphanWatchdog watchdog
+var orphanWatchdog = watchdog{roots: map[uint64]int{}}
 
 const marksPerPrefix = 1_000_000
 
@@ -64,10 +66,24 @@ func startWatchdog(prefix uint64) *exec.Cmd {
 	return shell
 }
 
-// release ends the shell together with the last tree.
-func (w *watchdog) release() {
+// setRoot notes that a tree's root has been started.
+func (w *watchdog) setRoot(t *tree, pid int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	t.root, w.roots[t.mark] = pid, pid
+}
+
+func (w *watchdog) rootsByMark() map[uint64]int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return maps.Clone(w.roots)
+}
+
+// release ends the shell together with the last tree.
+func (w *watchdog) release(t *tree) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.roots, t.mark)
 	if w.trees--; w.trees == 0 && w.shell != nil {
 		_ = w.shell.Process.Kill() // somebody else may have ended it
 		_ = w.shell.Wait()
