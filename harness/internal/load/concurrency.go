@@ -52,8 +52,8 @@ func (g *loadWorkers) clientsByMember() map[history.NodeID]int {
 	return counts
 }
 
-// active returns how many of the lane's workers aren't resting. The caller holds mu.
-func (l *lane) active() int { return l.size - len(l.resting) }
+// active returns how many of the lane's workers are neither resting nor parked. The caller holds mu.
+func (l *lane) active() int { return l.size - len(l.resting) - l.parked() }
 
 // allowed returns how many of them may be. The caller holds mu.
 func (l *lane) allowed() int {
@@ -77,6 +77,9 @@ func (l *lane) noteCap() {
 
 // observe takes an operation that has returned. The caller holds mu.
 func (l *lane) observe(t turn, op *history.Op) {
+	if own, other := l.shareOf(&op.Request); !t.waited && len(own.parked) == 0 && len(other.parked) > 0 {
+		return // it says nothing about why the other kind waits
+	}
 	l.waits.add(t, op, l.group.LoadStart, l.active(), l.capped)
 	if !t.early && !t.waited && l.active()-l.free <= earlyOperations && op.Result.Outcome == history.OK {
 		l.waits.addUnqueued(op.Return - op.Call)

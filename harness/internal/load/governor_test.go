@@ -67,7 +67,8 @@ func TestConnectionsFollowTheNeed(t *testing.T) {
 		"it is far away, and shared": {&queueingStore{latency: 200 * ms}, 80, 80, 80, "Whitewater"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			m := sendTo(t, c.store, c.budget)
+			c.store.began = time.Now()
+			m := sendTo(t, c.store, "workload: puts", c.budget).Meta
 			blamed := "Whitewater"
 			if m.Waited == 0 {
 				blamed = "nobody"
@@ -81,19 +82,51 @@ func TestConnectionsFollowTheNeed(t *testing.T) {
 	}
 }
 
-// If only writes were stuck, the store isn't to blame for the reads that had no connection.
-func TestAStallOfWritesAloneIsNotCongestion(t *testing.T) {
-	for longestRead, want := range map[time.Duration]bool{0: true, time.Millisecond: false, 3 * time.Second: true} {
-		w := waitTally{stalled: 3 * time.Second, backlogged: 3 * time.Second, longestWrite: 3 * time.Second, longestRead: longestRead}
-		if got := w.isCongested(true); got != want {
-			t.Errorf("with reads of up to %v: got %t", longestRead, got)
-		}
-	}
+// stuckWrites holds back writes from the fifth second until the eighth, and counts the requests that it has at once.
+type stuckWrites struct {
+	began          time.Time
+	mu             sync.Mutex
+	open, mostOpen int
 }
 
-// sendTo sends 1,000 puts per second, each of which needs a connection. A budget of 0 means that the store is the run's own.
-func sendTo(t *testing.T, store *queueingStore, budget int) history.Meta {
-	const text = "version: 1\ntarget: {nodes: 1}\nload: {workload: puts, rate: 1000/s, arrival: constant, clients: 8..4000, warmup: 3s, duration: 10s}"
+func (s *stuckWrites) Do(_ context.Context, req history.Request) history.Result {
+	s.add(1)
+	defer s.add(-1)
+	wait := time.Millisecond
+	if now := time.Since(s.began); !req.ReadOnly() && now >= 5*time.Second {
+		wait = max(wait, 8*time.Second-now)
+	}
+	<-time.After(wait)
+	return history.Result{Outcome: history.OK}
+}
+
+func (s *stuckWrites) add(requests int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.open += requests
+	s.mostOpen = max(s.mostOpen, s.open)
+}
+
+func (*stuckWrites) Close() error { return nil }
+
+func TestStuckWritesDoNotHoldUpReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := &stuckWrites{began: time.Now()}
+		h := sendTo(t, store, "workload: records, mix: {read: 1, write: 1}", 80)
+		for _, op := range h.Ops {
+			if op.Request.ReadOnly() && op.Call > op.Due {
+				t.Fatalf("a read that was due at %v was sent at %v", op.Due, op.Call)
+			}
+		}
+		if m := h.Meta; len(h.Ops) != 13_000 || store.mostOpen > 80 || m.Waited < 1000 || m.Congested != m.Waited {
+			t.Errorf("%d operations, up to %d at once; %d waited, and %d because of the store", len(h.Ops), store.mostOpen, m.Waited, m.Congested)
+		}
+	})
+}
+
+// sendTo sends 1,000 requests per second, each of which needs a connection. A budget of 0 means that the store is the run's own.
+func sendTo(t *testing.T, store cluster.Client, workload string, budget int) *history.History {
+	text := "version: 1\ntarget: {nodes: 1}\nload: {" + workload + ", rate: 1000/s, arrival: constant, clients: 8..4000, warmup: 3s, duration: 10s}"
 	s, err := scenarios.Parse("governor", []byte(text), scenarios.Names{})
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +135,6 @@ func sendTo(t *testing.T, store *queueingStore, budget int) history.Meta {
 	if err != nil {
 		t.Fatal(err)
 	}
-	store.began = time.Now()
 	c := &cluster.Cluster{Nodes: []history.NodeID{"n1"}, Dial: func(context.Context, history.NodeID) (cluster.Client, error) { return store, nil }}
 	run := live.New(c, plan, history.NewRecorder(plan.Meta), slog.New(slog.DiscardHandler))
 	run.ConnectionPerRequest = true
@@ -117,5 +149,5 @@ func sendTo(t *testing.T, store *queueingStore, budget int) history.Meta {
 	}
 	run.Begin(0)
 	kind.Send(t.Context())
-	return run.Rec.History().Meta
+	return run.Rec.History()
 }

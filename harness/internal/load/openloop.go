@@ -37,6 +37,8 @@ type lane struct {
 	stuck     bool      // no worker can be added, whatever the limit is
 	capped    bool      // the governor has kept it from adding a worker
 	limitedBy string    // the limit that has kept it from adding a worker; "" = none
+	reads     share
+	writes    share
 	waits     waitTally
 	unsent    []int64 // see history.Meta
 }
@@ -96,7 +98,7 @@ func (l *lane) start(ctx context.Context, w *worker) {
 	l.working.Go(func() {
 		w.limits = &timeouts{parent: ctx, limit: w.run.Plan.Timeout}
 		defer w.limits.close()
-		for more && l.carryOut(ctx, w, next) {
+		for more && l.carryOut(ctx, w, &next) {
 			next, more = l.next(w, next)
 		}
 		if !more && w == l.first[0] { // the load lasts until the next operation would be due, or its rate would seem higher than it is
@@ -141,13 +143,13 @@ func (l *lane) take() (turn, bool) {
 	}
 	l.taken++
 	l.free++
-	if l.waits.exhausted && due >= run.Rec.Now() {
+	exhausted := l.waits.exhausted && due < run.Rec.Now()
+	if l.waits.exhausted && !exhausted && l.parked() == 0 {
 		l.waits.exhausted = false
 		if g := l.group.governor; g != nil && l.waits.episode >= minBatch {
 			g.caughtUp()
 		}
 	}
-	exhausted := l.waits.exhausted
 	nearLimit := l.size > len(l.first) && l.place(l.size+earlyOperations) >= l.group.load.MostClients
 	return turn{
 		due:     due,
@@ -162,7 +164,7 @@ func (l *lane) take() (turn, bool) {
 // carryOut sends an operation when it is due, and reports whether the worker should go on. What is still waiting when the load ends is
 // counted, not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
 // Operations above the rate limit aren't part of the load either.
-func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
+func (l *lane) carryOut(ctx context.Context, w *worker, t *turn) bool {
 	run := w.run
 	l.group.waitUntil(ctx, min(t.due, run.LoadEnd()))
 	if t.due >= run.LoadEnd() || ctx.Err() != nil && t.due >= run.Interruption() {
@@ -176,9 +178,9 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	for shut && run.Rec.Now() < run.LoadEnd() && run.Until(ctx, run.Rec.Now()+gateLook) == nil {
 		_, shut = run.Gates.Since(w.Node)
 	}
-	if ctx.Err() != nil || shut || run.Rec.Now() >= lastChance(run, t) {
+	if ctx.Err() != nil || shut || run.Rec.Now() >= lastChance(run, *t) {
 		l.skip(false)
-		l.leave(t)
+		l.leave(*t)
 		return true
 	}
 	if !l.group.keepsSchedule && !run.Limiter.Allow() {
@@ -190,6 +192,14 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t turn) bool {
 	if !ok {
 		l.retire(w)
 		return false
+	}
+	if l.group.governor != nil && l.group.ConnectionPerRequest {
+		l.admit(ctx, w, &req, t)
+		defer l.release(&req)
+		if t.waited && (ctx.Err() != nil || run.Rec.Now() >= run.LoadEnd()) {
+			l.leave(*t)
+			return true
+		}
 	}
 	w.load(max(t.due, w.pausedUntil), req)
 	w.unobserved = true
@@ -239,6 +249,11 @@ func (l *lane) occupy(ctx context.Context) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.free--
+	l.keepSpare(ctx)
+}
+
+// keepSpare wakes or adds a worker if too few are free. The caller holds mu.
+func (l *lane) keepSpare(ctx context.Context) {
 	spare := 1
 	if l.group.Choices.Serial { // a process takes a while to start
 		spare = (len(l.first) + 1) / 2

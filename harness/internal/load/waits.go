@@ -29,12 +29,11 @@ type waitTally struct {
 	episode     int // how many have returned since then
 	lastReturn  time.Duration
 
-	early                     []time.Duration // latencies, in ascending order
-	usual                     time.Duration   // the latency without queues; 0 = not known
-	longestRead, longestWrite time.Duration
-	waited, overdue           int64         // see turn
-	crowded, slow             int64         // operations that were sent at the limit of clients, and those of them that were slow
-	backlogged, stalled       time.Duration // for how long operations waited, and for how much of that the member was silent
+	early               []time.Duration // latencies, in ascending order
+	usual               time.Duration   // the latency without queues; 0 = not known
+	waited, overdue     int64           // see turn
+	crowded, slow       int64           // operations that were sent at the limit of clients, and those of them that were slow
+	backlogged, stalled time.Duration   // for how long operations waited, and for how much of that the member was silent
 }
 
 // exhaust notes that there is no free worker, and that none could be added at once.
@@ -72,11 +71,6 @@ func (w *waitTally) add(t turn, op *history.Op, loadStart time.Duration, clients
 			w.stalled += gap
 		}
 	}
-	if op.Request.ReadOnly() {
-		w.longestRead = max(w.longestRead, took)
-	} else {
-		w.longestWrite = max(w.longestWrite, took)
-	}
 	w.lastReturn = max(w.lastReturn, op.Return)
 	if !t.crowded || op.Call < loadStart {
 		return
@@ -102,10 +96,6 @@ func (w *waitTally) addUnqueued(took time.Duration) {
 // that the user allows, slow responses only count after stalls: a member that has merely become slower might have served more clients.
 func (w *waitTally) isCongested(capped bool) bool {
 	const minStalled = 1.0 / 3
-	shorter, longer := min(w.longestRead, w.longestWrite), max(w.longestRead, w.longestWrite)
-	if capped && shorter > 0 && shorter < longer/2 { // stuck writes may have taken the connections of reads that it would have served
-		return false
-	}
 	stalled, slow := float64(w.stalled)/float64(max(1, w.backlogged)), 0.0
 	if w.crowded >= earlyOperations && (!capped || stalled >= minStalled) {
 		slow = float64(w.slow) / float64(w.crowded)

@@ -2,9 +2,9 @@ package load
 
 import (
 	"context"
-	"sync"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"

@@ -10,7 +10,7 @@ import (
 //
 // A stalled server doesn't notice that a connection was closed, so it still counts it, and still executes its request. If the pool keeps
 // abandoned connections, they count here, too.
-func (s *Slot) Abandon(writes bool, awaitResponse func()) {
+func (s *Slot) Abandon(awaitResponse func()) {
 	p, m := s.client.pool, s.client.member
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -20,7 +20,7 @@ func (s *Slot) Abandon(writes bool, awaitResponse func()) {
 		s.close()
 		return
 	}
-	s.writes, s.changed = writes, p.tick()
+	s.changed = p.tick()
 	m.abandoned = append(m.abandoned, s)
 	p.draining.Go(func() {
 		awaitResponse()
@@ -61,6 +61,6 @@ func (p *Pool) HasPendingWrites() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.ContainsFunc(p.members, func(m *member) bool {
-		return slices.ContainsFunc(m.abandoned, func(s *Slot) bool { return s.writes })
+		return slices.ContainsFunc(m.abandoned, func(s *Slot) bool { return s.kind == Write })
 	})
 }

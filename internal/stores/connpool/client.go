@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -21,6 +22,18 @@ type Client struct {
 	closed  bool
 }
 
+// Kind says whether a request may change the store.
+type Kind uint8
+
+// The kinds of requests.
+const (
+	Read Kind = iota
+	Write
+)
+
+// Share returns how many of some connections one kind may have while the other is in use, so that stuck writes leave some to reads.
+func Share(connections int) int { return max(1, connections-max(1, connections/8)) }
+
 // Slot is the right to have one connection. Its holder must end it with Keep, Discard, Broke, Unreachable, Abandon, or Refused.
 type Slot struct {
 	// Conn is nil if the holder has to dial, and then to set it.
@@ -28,11 +41,12 @@ type Slot struct {
 
 	client  *Client
 	changed uint64 // when it was last taken, kept, or abandoned
-	writes  bool   // its abandoned request may change the store
+	kind    Kind   // of its request
 }
 
 type waiter struct {
 	client *Client
+	kind   Kind
 	ready  chan *Slot
 }
 
@@ -44,14 +58,17 @@ func (p *Pool) Client(node history.NodeID, address string, sendsLoad bool) *Clie
 }
 
 // Take waits for a slot. If ctx expires first, the error is ErrLimit, unless the member has been silent for all that time.
-func (c *Client) Take(ctx context.Context) (*Slot, error) {
+func (c *Client) Take(ctx context.Context, kind Kind) (*Slot, error) {
 	p, m := c.pool, c.member
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if s := c.tryTake(); s != nil {
+	if m.limit > 0 {
+		m.askedAt[kind] = time.Now()
+	}
+	if s := c.takeFor(kind); s != nil {
 		return s, nil
 	}
-	w, responses := &waiter{c, make(chan *Slot, 1)}, m.responses
+	w, responses := &waiter{c, kind, make(chan *Slot, 1)}, m.responses
 	m.waiters = append(m.waiters, w)
 	p.mu.Unlock()
 	select {
@@ -73,7 +90,21 @@ func (c *Client) Take(ctx context.Context) (*Slot, error) {
 	return nil, ctx.Err()
 }
 
-// tryTake returns nil if the client has to wait.
+// takeFor returns nil if a request has to wait, because its kind has used up its share or no connection is left.
+func (c *Client) takeFor(kind Kind) *Slot {
+	m := c.member
+	if m.limit > 0 && !c.exempt && m.held[kind] >= Share(m.limit) && time.Since(m.askedAt[1-kind]) < recent {
+		return nil
+	}
+	s := c.tryTake()
+	if s != nil {
+		s.kind = kind
+		m.held[kind]++
+	}
+	return s
+}
+
+// tryTake returns nil if no connection is left.
 func (c *Client) tryTake() *Slot {
 	m := c.member
 	if c.idle > 0 {
@@ -109,26 +140,30 @@ func (c *Client) takeIdle(i int) *Slot {
 
 // serveOldest hands the free slots to the requests that have waited longest.
 func (m *member) serveOldest() {
-	for len(m.waiters) > 0 {
-		s := m.waiters[0].client.tryTake()
-		if s == nil {
-			return
-		}
-		m.waiters[0].ready <- s
-		m.waiters = m.waiters[1:]
+	var blocked [2]bool
+	m.waiters = slices.DeleteFunc(m.waiters, func(w *waiter) bool {
+		blocked[w.kind] = blocked[w.kind] || !w.serve()
+		return !blocked[w.kind]
+	})
+}
+
+// serve hands a slot to the request, and reports whether there was one.
+func (w *waiter) serve() bool {
+	s := w.client.takeFor(w.kind)
+	if s != nil {
+		w.ready <- s
 	}
+	return s != nil
 }
 
 // serveNewest hands the slot of a failed request to the newest waiting one. In an outage, the oldest is about to time out, so each
 // request would open a connection and close it at once.
 func (m *member) serveNewest() {
-	last := len(m.waiters) - 1
-	if last < 0 {
-		return
-	}
-	if s := m.waiters[last].client.tryTake(); s != nil {
-		m.waiters[last].ready <- s
-		m.waiters = m.waiters[:last]
+	for i, w := range slices.Backward(m.waiters) {
+		if w.serve() {
+			m.waiters = slices.Delete(m.waiters, i, i+1)
+			return
+		}
 	}
 }
 
@@ -152,6 +187,7 @@ func (s *Slot) Keep(reusable bool) {
 		s.changed = p.tick()
 		m.idle = append(m.idle, s)
 		c.idle++
+		m.held[s.kind]--
 	}
 	m.serveOldest()
 	if c.idle > 1 {
@@ -172,6 +208,7 @@ func (s *Slot) close() {
 		s.Conn.Close()
 	}
 	s.client.member.open--
+	s.client.member.held[s.kind]--
 }
 
 // Reclaim closes the client's idle connections.

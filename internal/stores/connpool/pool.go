@@ -50,9 +50,11 @@ type Pool struct {
 // member has the connections to one member. The pool's mutex guards it.
 type member struct {
 	node       history.NodeID
-	limit      int // 0 = none
-	givenLimit int // before any refusal
-	open       int // slots in any state
+	limit      int          // 0 = none
+	givenLimit int          // before any refusal
+	open       int          // slots in any state
+	held       [2]int       // slots that aren't idle, by Kind
+	askedAt    [2]time.Time // when each Kind last wanted one
 	idle       []*Slot
 	abandoned  []*Slot
 	waiters    []*waiter

@@ -30,12 +30,16 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// take returns up to count connected slots: as many as are free within a second.
-func (s *server) take(t *testing.T, client *connpool.Client, count int) (slots []*connpool.Slot) {
+// take returns up to count connected slots for writes: as many as are free within a second.
+func (s *server) take(t *testing.T, client *connpool.Client, count int) []*connpool.Slot {
+	return s.takeFor(t, client, connpool.Write, count)
+}
+
+func (s *server) takeFor(t *testing.T, client *connpool.Client, kind connpool.Kind, count int) (slots []*connpool.Slot) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	for range count {
-		slot, err := client.Take(ctx)
+		slot, err := client.Take(ctx, kind)
 		if err != nil {
 			break
 		}
@@ -137,7 +141,7 @@ func TestAbandonedConnectionsCountUntilTheyAreOvertaken(t *testing.T) {
 		pool.SetLimit("n1", 16)
 		client := pool.Client("n1", "a", true)
 		for _, slot := range s.take(t, client, 16) {
-			slot.Abandon(true, func() { <-slot.Conn.(*conn).closed })
+			slot.Abandon(func() { <-slot.Conn.(*conn).closed })
 		}
 		replaced := s.take(t, client, 16)
 		if len(replaced) != 1 || !pool.HasPendingWrites() {
@@ -182,7 +186,7 @@ func TestARefusalAfterTimeoutsDoesNotCollapseTheLimit(t *testing.T) {
 	pool.SetLimit("n1", 80)
 	slots := s.take(t, pool.Client("n1", "a", true), 80)
 	for _, slot := range slots[4:] {
-		slot.Abandon(false, func() { <-slot.Conn.(*conn).closed })
+		slot.Abandon(func() { <-slot.Conn.(*conn).closed })
 	}
 	pool.Close()
 	if slots[0].Refused(t.Context(), true); pool.LearnedLimit() != 40 {
@@ -245,6 +249,26 @@ func TestAKillDoesNotLowerARealLimit(t *testing.T) {
 			if ours := slot.Refused(t.Context(), false); ours || pool.LearnedLimit() != 150 {
 				t.Fatalf("got %t and a limit of %d, want 150", ours, pool.LearnedLimit())
 			}
+		}
+	})
+}
+
+func TestStuckWritesLeaveConnectionsToReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s server
+		var pool connpool.Pool
+		pool.SetLimit("n1", 16)
+		client := pool.Client("n1", "a", true)
+		defer client.Close()
+		keep(s.takeFor(t, client, connpool.Read, 1))
+		writes := s.take(t, client, 16)
+		reads := s.takeFor(t, client, connpool.Read, 16)
+		if len(writes) != 14 || len(reads) != 2 {
+			t.Errorf("writes got %d connections, and reads %d", len(writes), len(reads))
+		}
+		keep(append(writes, reads...))
+		if alone := s.take(t, client, 16); len(alone) != 16 { // the last read was a second ago
+			t.Errorf("without reads, writes got %d connections", len(alone))
 		}
 	})
 }

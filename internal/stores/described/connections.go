@@ -52,7 +52,11 @@ func (all *connections) Exchange(ctx context.Context, r Request) (Answer, error)
 }
 
 func (all *connections) attempt(ctx context.Context, r Request) (Answer, error) {
-	slot, err := all.pooled.Take(ctx)
+	kind := connpool.Write
+	if r.readOnly {
+		kind = connpool.Read
+	}
+	slot, err := all.pooled.Take(ctx, kind)
 	if err != nil { // it counts as unanswered, because the latencies leave out rejected requests
 		return Answer{}, err
 	}
@@ -89,7 +93,7 @@ func (all *connections) attempt(ctx context.Context, r Request) (Answer, error) 
 	case !silent, interrupted && c.truncated:
 		slot.Discard()
 	case interrupted:
-		slot.Abandon(!r.readOnly, c.awaitResponse)
+		slot.Abandon(c.awaitResponse)
 	case isNew:
 		err = refusal(ctx, slot, err)
 	default:
