@@ -194,7 +194,7 @@ func rounded(intervals []delay.Interval, cores int) *delay.Record {
 	const blockBytes = 100_000
 	record := &delay.Record{Cores: cores}
 	for _, in := range intervals {
-		for _, d := range []*time.Duration{&in.From, &in.To, &in.Frozen, &in.Waited, &in.MemberWaited, &in.Disk, &in.LongestSync} {
+		for _, d := range []*time.Duration{&in.From, &in.To, &in.Late, &in.LongestLate, &in.Waited, &in.MemberWaited, &in.Disk, &in.LongestSync} {
 			*d = d.Round(time.Millisecond)
 		}
 		in.OwnBytes -= in.OwnBytes % blockBytes

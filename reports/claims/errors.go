@@ -14,7 +14,7 @@ import (
 // limit. Otherwise, a slow store could escape its verdict by failing requests.
 func (j *Judged) proveByErrors(f Facts) {
 	r := f.Recording
-	if !j.final || !j.Metric.PerOp || r.Untimed || f.Withheld != "" {
+	if !j.final || !j.Metric.PerOp || r.Untimed || f.Withheld != "" || r.Stopped(j.Phase) > 0 {
 		return
 	}
 	due := float64(j.due(r))
@@ -29,8 +29,8 @@ func (j *Judged) proveByErrors(f Facts) {
 		if j.Metric.Quantile > 0 {
 			allowed = 1 - j.Metric.Quantile
 		}
-		// Slow operations come in bursts, so unless the rejections are a large part, the confidence interval has the last word.
-		if rejected == 0 || !j.observed && 2*rejected <= allowed*due {
+		// Slow operations come in bursts, so unless the rejections are a large part, the confidence interval must agree.
+		if rejected == 0 || !j.observed && 2*rejected <= allowed*due && (math.IsNaN(j.Lo) || j.Holds(j.Lo)) {
 			return
 		}
 		why, late := units.ShowShare(rejected/due)+" were rejected", j.lateCount(f)
@@ -40,10 +40,10 @@ func (j *Judged) proveByErrors(f Facts) {
 		if j.exceeds(rejected+late, allowed*due) {
 			j.prove(bounds.AtLeast(math.Nextafter(j.Limit, math.Inf(1))), why)
 		}
-	case j.Metric.Name != "sustained" || j.basis == nil || !j.Holds(j.highestRate(r)): // nothing was measured, or too little was offered
+	case j.Metric.Name != "sustained" || j.basis == nil || !j.Holds(j.best(f)): // nothing was measured, or too little was offered
 	case j.exceeds(rejected, errorShare*due):
 		j.prove(bounds.AtMost(0), units.ShowShare(rejected/due)+" were rejected")
-	case f.Overworked == "" && !slices.ContainsFunc(j.doubts, func(d bounds.Source) bool { return d.Cause == bounds.Machine }):
+	case f.Overworked == "" && !slices.ContainsFunc(j.doubts, func(d bounds.Source) bool { return d.Cause == bounds.Machine && j.Holds(d.Hi) }):
 		if errors := count(history.Fail, history.Unknown); j.exceeds(errors, errorShare*due) {
 			j.prove(bounds.AtMost(0), units.ShowShare(errors/due)+" were rejected or got no response")
 		}
@@ -52,11 +52,12 @@ func (j *Judged) proveByErrors(f Facts) {
 
 // lateCount returns how many operations the store is known to have kept waiting for longer than the limit of a percentile.
 func (j *Judged) lateCount(f Facts) (count float64) {
-	if j.Metric.Quantile == 0 || j.Unit == Ratio || f.Untrusted != "" || f.FewClients != "" {
+	if j.Metric.Quantile == 0 || j.Unit == Ratio || f.Untrusted != "" || f.ownWaitsShare(j.Op, j.Phase) > 0 {
 		return 0
 	}
+	late := j.lateness(f)
 	for _, w := range j.undelayedLatencies(f) {
-		if !j.Holds(w.ns) {
+		if !j.Holds(w.ns - float64(late)) {
 			count += float64(w.count)
 		}
 	}

@@ -85,12 +85,16 @@ type Facts struct {
 	LongestPause time.Duration
 	// Delays says when the machine kept the run waiting. A claim about speed isn't missed if that is enough to explain it.
 	Delays *delay.Record
+	// Crowded says that other programs used much of the machine, and that nothing measured how long they kept the run waiting.
+	Crowded string
 	// Planned returns how many operations of a kind ("" = all) were asked for between two times of the load; nil or NaN = it isn't known.
 	Planned func(op string, from, to time.Duration) float64
 	// Running says that the load isn't over, so its figures may still change.
 	Running bool
 	// FewClients says that operations had to wait for a client, and Overworked that sending them took too much CPU time.
 	FewClients, Overworked string
+	// Congested says that the store was stalled or at its capacity while operations waited for a client, so more clients wouldn't have helped.
+	Congested bool
 	// OwnErrors counts the operations that failed because the load had used up a member's connections.
 	OwnErrors int64
 	// Withheld says why the store didn't get the planned load, or why errors may not be its own. No figure then describes it.
@@ -137,10 +141,11 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.observeOutage(f)
 	if !math.IsNaN(j.Value) {
-		j.doubtDelays(whole)
-		j.doubtOwnLimits(f)
+		j.doubtBiases(whole)
+		j.doubtRatio(whole)
 		j.doubtOmission(f)
 		j.doubtScope(whole)
+		j.doubtCheckpoints(f.Recording)
 	}
 	j.proveByErrors(f)
 	j.conclude(j.evidence())

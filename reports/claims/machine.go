@@ -1,9 +1,9 @@
 package claims
 
 import (
+	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -18,65 +18,40 @@ import (
 // MachineBusy begins the reason for a verdict that the machine may explain.
 const MachineBusy = "the machine was busy: "
 
-// doubtDelays adds what the figure might have been if the machine and the load generator had caused no delay. A delay only makes a store look
-// slower, so a verdict that it is fast enough stands.
-func (j *Judged) doubtDelays(whole Facts) {
-	f := j.narrow(whole)
-	if f.Untrusted != "" && j.latency() {
-		j.doubt(bounds.Scope, bounds.Exactly(0), untrustworthy+f.Untrusted)
-		if !f.Recording.Open { // a closed loop that is held up puts less load on the store, which may then look faster
-			j.doubt(bounds.Scope, bounds.Unlimited, untrustworthy+f.Untrusted)
-		}
+// machineBiases returns what the figure might have been if the machine had kept neither the members nor Whitewater waiting.
+func (j *Judged) machineBiases(whole Facts) []bias {
+	if why := cmp.Or(whole.Crowded, whole.Busy); why != "" && j.Unit != Share {
+		return []bias{{j.best(j.narrow(whole)), bounds.Machine, MachineBusy + why}}
 	}
-	if f.Delays != nil {
-		for _, value := range j.withoutDelays(withoutLateness(whole)) {
-			j.doubt(bounds.Machine, bounds.Exactly(value), MachineBusy+DescribeDelay(delayOfLoad(whole)))
-		}
+	if whole.Delays == nil || j.Unit == Ratio {
+		return nil
 	}
-	if f.Late != "" {
-		for _, value := range j.withoutDelays(whole) {
-			j.doubt(bounds.Scope, bounds.Exactly(value), untrustworthy+f.Late)
-		}
+	f, why := j.narrow(whole), MachineBusy+DescribeDelay(delayOfLoad(whole))
+	biases := []bias{{j.withoutErrors(j.stalledTimeouts(f), f.Recording), bounds.Machine, why}}
+	if j.Metric.Name != "sustained" || !j.Holds(j.Value) { // otherwise, only its errors count against it
+		biases = append(biases, bias{j.undelayed(f), bounds.Machine, why})
 	}
+	return biases
 }
 
-const untrustworthy = "the numbers cannot be trusted: "
-
-func withoutLateness(f Facts) Facts {
-	f.Late = ""
-	return f
-}
-
-// withoutDelays returns other values that the figure might have had without the delays.
-func (j *Judged) withoutDelays(whole Facts) (values []float64) {
-	if j.Unit == Ratio {
-		return j.ratiosWithoutDelays(whole)
+// doubtRatio allows for delays in a ratio of two phases. Delaying one of them can miss the claim, and delaying the other can meet it. If both
+// are delayed alike, that cancels out, so the claim is still met.
+func (j *Judged) doubtRatio(whole Facts) {
+	if j.Unit != Ratio || whole.Delays == nil {
+		return
 	}
-	f := j.narrow(whole)
-	if value, differs := j.withoutErrors(j.stalledTimeouts(f), f.Recording); differs {
-		values = append(values, value)
-	}
-	undelayed := j.undelayed(f)
-	if j.Unit == Rate {
-		undelayed = min(undelayed, j.highestRate(f.Recording))
-	}
-	if !math.IsNaN(undelayed) && j.Holds(undelayed) != j.Holds(j.Value) {
-		values = append(values, undelayed)
-	}
-	return values
-}
-
-// ratiosWithoutDelays is withoutDelays for a ratio of two phases. Delaying one of them can miss the claim, and delaying the other can meet
-// it. If both are delayed alike, that cancels out, so the claim is still met.
-func (j *Judged) ratiosWithoutDelays(whole Facts) []float64 {
 	own, base := &j.sides[0], &j.sides[1]
 	ownFacts, baseFacts := own.narrow(whole), base.narrow(whole)
 	const clearly = .05
 	ownShare, baseShare := own.lostShare(ownFacts), base.lostShare(baseFacts)
 	if j.Holds(j.Value) && max(ownShare, baseShare) < 2*min(ownShare, baseShare)+clearly {
-		return nil
+		return
 	}
-	return slices.DeleteFunc([]float64{own.undelayed(ownFacts) / base.Value, own.Value / base.undelayed(baseFacts)}, math.IsNaN)
+	for _, ratio := range []float64{own.undelayed(ownFacts) / base.Value, own.Value / base.undelayed(baseFacts)} {
+		if !math.IsNaN(ratio) {
+			j.doubt(bounds.Machine, bounds.Exactly(ratio), MachineBusy+DescribeDelay(delayOfLoad(whole)))
+		}
+	}
 }
 
 // stalledTimeouts counts the claim's operations that got no response while the disk or the whole machine stood still for most of their wait.
@@ -114,14 +89,14 @@ func delayOfLoad(whole Facts) delay.Delay {
 
 // DescribeDelay names the largest part of a delay.
 func DescribeDelay(d delay.Delay) string {
-	waited := d.Capacity - d.Stalled
+	waited, disk := d.Capacity-d.Stalled, d.Stalled-d.Late
 	switch {
-	case d.Frozen > 0 && 2*d.Frozen >= d.Stalled && waited < 10*d.Stalled:
-		return fmt.Sprintf("Whitewater got no CPU time for %s", ShowDuration(d.Frozen))
-	case waited < 10*d.Stalled: // a stall does more harm than the same time in short waits
-		return fmt.Sprintf("its disk stalled for %s in total", ShowDuration(d.Stalled))
+	case d.LongestLate > 0 && d.Late >= max(disk, waited):
+		return fmt.Sprintf("Whitewater got no CPU time for %s in total", ShowDuration(max(d.Late, d.LongestLate)))
+	case waited < 10*disk: // a stall does more harm than the same time in short waits
+		return fmt.Sprintf("its disk stalled for %s in total", ShowDuration(disk))
 	case d.Stolen > d.Others:
-		return fmt.Sprintf("other virtual machines delayed the run by %s", units.ShowShare(d.Share(waited)))
+		return fmt.Sprintf("other virtual machines delayed the run by %s", units.ShowShare(d.Share(waited+d.Late)))
 	}
-	return fmt.Sprintf("other programs used %.1f cores, and delayed the run by %s", d.Share(d.Others), units.ShowShare(d.Share(waited)))
+	return fmt.Sprintf("other programs used %.1f cores, and delayed the run by %s", d.Share(d.Others), units.ShowShare(d.Share(waited+d.Late)))
 }

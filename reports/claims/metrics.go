@@ -22,6 +22,7 @@ type Metric struct {
 	Timeless  bool    // timeouts decide it, and not the speed of the code, so a simulation can judge it
 	Higher    bool    // more is better
 	WholeRun  bool    // it has no phases
+	OfChecks  bool    // checks decide it, so it doesn't matter when the load was sent
 	// Negligible is set for the metrics that decide a comparison beside rates and latencies. Values below it count as equal.
 	Negligible float64
 	// Label and Chinese name a metric of the members in the HTML report.
@@ -46,7 +47,7 @@ type definition struct {
 type measure func(*Judged, Facts)
 
 var table = slices.Concat(operationMetrics, faultMetrics(), runMetrics, workMetrics(), []definition{
-	{Metric{Name: "checks", Unit: Truth, Timeless: true, Doc: "every check passes; checks.NAME: the named check passes"},
+	{Metric{Name: "checks", Unit: Truth, OfChecks: true, Timeless: true, Doc: "every check passes; checks.NAME: the named check passes"},
 		func(j *Judged, f Facts) { j.checks(f.Checks) }},
 })
 
@@ -96,7 +97,7 @@ var runMetrics = []definition{
 	{Metric{Name: "write_gap.max", Unit: Duration, Gap: true, Timeless: true,
 		Doc: "longest time in which no write was acknowledged"},
 		func(j *Judged, f Facts) { j.span(f.WriteGap, "no write was sent") }},
-	{Metric{Name: "lost_writes", Unit: Number, WholeRun: true, Timeless: true,
+	{Metric{Name: "lost_writes", Unit: Number, OfChecks: true, WholeRun: true, Timeless: true,
 		Doc: "number of acknowledged writes that the final reads prove lost, even if the store's guarantees allow that"},
 		(*Judged).lostWrites},
 	{Metric{Name: "watch.lag.p99", Unit: Duration, WholeRun: true, Quantile: .99, Negligible: .001,

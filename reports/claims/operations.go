@@ -127,7 +127,7 @@ func (j *Judged) rate(f Facts) {
 		return
 	}
 	if r.Open && !j.Holds(j.Value) {
-		j.explainMissedRate(r)
+		j.explainMissedRate(f)
 	}
 	if j.straddles() && len(s.seconds) >= Block && j.neverReached(r) {
 		j.restOn(bounds.Exactly(j.Value))
@@ -144,11 +144,11 @@ func (j *Judged) restOn(measured bounds.Range) {
 }
 
 // explainMissedRate says whether the store fell behind an open loop, or the load was too light to reach the claimed rate.
-func (j *Judged) explainMissedRate(r *latency.Recording) {
-	switch {
+func (j *Judged) explainMissedRate(f Facts) {
+	switch r := f.Recording; {
 	case r.LeftShare() > errorShare || r.Flow(j.Op, j.Phase).Growing():
 		j.Why = fmt.Sprintf("the store handled about %s/s of the %s/s that were planned", Thousands(round(j.Value)), Thousands(round(r.Offered)))
-	case !j.Holds(0) && !j.Holds(j.highestRate(r)):
+	case !j.Holds(0) && !j.Holds(j.best(f)):
 		j.Why = j.offeredOnly(j.dueRate(r))
 	}
 }

@@ -49,7 +49,7 @@ func (j *Judged) offered(f Facts, flow latency.Flow) float64 {
 	if byChance(whole.Due, planned*float64(whole.Seconds)) {
 		return planned
 	}
-	return whole.Due / float64(whole.Seconds)
+	return whole.Due / float64(max(1, whole.Seconds))
 }
 
 // allowForDraw widens an observed rate up to what it may have been with exactly the planned load.

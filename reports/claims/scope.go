@@ -82,6 +82,22 @@ func (j *Judged) doubtScope(whole Facts) {
 	}
 }
 
+// doubtCheckpoints allows for the time in which a storm has stopped the load. The store may have served everything then, or nothing.
+func (j *Judged) doubtCheckpoints(r *latency.Recording) {
+	stopped := r.Stopped(j.Phase)
+	if stopped == 0 || j.Metric.OfChecks {
+		return
+	}
+	where := bounds.Unlimited
+	switch unobserved := float64(stopped) / float64(r.Span(j.Phase)); {
+	case j.Unit == Share:
+		where = bounds.Between(j.Value*(1-unobserved), j.Value*(1-unobserved)+unobserved)
+	case j.Metric.Gap && !j.Metric.WholeRun: // the checkpoints may have joined the gaps around them
+		where = bounds.Between(j.Value, float64(stopped)+j.Value*float64(len(r.Checkpoints)+1))
+	}
+	j.doubt(bounds.Scope, where, fmt.Sprintf("checkpoints stopped the load for %s; remove them from the storm", ShowDuration(stopped)))
+}
+
 // missingPart says which part of the claim's time window, operations, or members wasn't measured, or returns "".
 func (j *Judged) missingPart(whole Facts) string {
 	const slack = 500 * time.Millisecond // a load may end with its last operation

@@ -13,7 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// This file estimates what a metric would have been at best if the machine and the load generator had caused no delay.
+// This file estimates what a metric would have been at best if the machine had caused no delay.
 
 // DelayedShare returns the share of a figure, from 0 to 1, that the machine and the load generator may have caused. For a rate, that is the
 // share of the true rate that is missing. It returns false if the figure wasn't measured.
@@ -30,7 +30,7 @@ func DelayedShare(c Claim, f Facts) (share float64, measured bool) {
 	case j.Unit == Rate:
 		share = 1 - j.Value/j.undelayed(f)
 	default:
-		share = 1 - j.undelayed(f)/j.Value
+		share = 1 - (j.undelayed(f)-float64(j.lateness(f)))/j.Value
 	}
 	return min(max(share, 0), 1), !math.IsNaN(share)
 }
@@ -60,7 +60,7 @@ func (j *Judged) undelayed(f Facts) float64 {
 			return j.Value * (1 - d.Share(d.Requests))
 		}
 		added := d.Of(delay.Request{Latency: value, Quantile: j.quantile(), Slower: 1 - j.quantile(), Rate: r.Offered})
-		return max(0, float64(value-added-j.lateness(f)))
+		return max(0, float64(value-added))
 	case m.Name == "mean":
 		return meanOf(j.undelayedLatencies(f))
 	}
@@ -77,30 +77,12 @@ func (j *Judged) quantile() float64 {
 	return cmp.Or(j.Metric.Quantile, 1)
 }
 
-// lateness returns what a late load generator may have added to the claim's latency. It reads responses as late as it sends requests.
-func (j *Judged) lateness(f Facts) time.Duration {
-	switch slips := f.Recording.Slips; {
-	case f.Late == "":
-		return 0
-	case j.Metric.Name == "mean":
-		return 2 * slips.Mean()
-	case j.quantile() >= .99:
-		return max(f.LongestPause, 2*slips.Quantile(j.quantile()))
-	default:
-		return 2 * slips.Quantile(j.quantile())
-	}
-}
-
-// undelayedEvent shortens a time such as a recovery by the time for which a member was held up during it.
+// undelayedEvent shortens a time such as a recovery by the time for which a member or Whitewater was held up during it.
 func undelayedEvent(f Facts, from time.Duration, took float64) float64 {
 	if math.IsInf(took, 1) {
 		return took
 	}
-	lost := f.Delays.During(from, from+time.Duration(took)).Member
-	if f.Late != "" {
-		lost += max(f.LongestPause, f.Recording.Slips.Max())
-	}
-	return max(0, took-float64(lost))
+	return max(0, took-float64(f.Delays.During(from, from+time.Duration(took)).Member))
 }
 
 func (j *Judged) undelayedGap(f Facts) (longest float64) {
@@ -121,7 +103,7 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 	r := f.Recording
 	s, at := latencies(r, j.filter(), false), places(r, j.Phase)
 	numbers := slices.Sorted(maps.Keys(at))
-	step, late := time.Duration(max(1, r.Step))*time.Second, j.lateness(f)
+	step := time.Duration(max(1, r.Step)) * time.Second
 	queued := queuedByMachine(f, numbers, s)
 	for i, number := range numbers {
 		due := r.Start + time.Duration(number)*time.Second
@@ -136,7 +118,7 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 			rank := float64(slower+w.count/2) / float64(all)
 			added := d.Of(delay.Request{Latency: took, Quantile: j.quantile(), Slower: rank * d.Share(step), Rate: r.Offered})
 			slower += w.count
-			undelayed = append(undelayed, wait{float64(max(0, took-added-queued[i]-late)), w.count})
+			undelayed = append(undelayed, wait{float64(max(0, took-added-queued[i])), w.count})
 		}
 	}
 	return undelayed

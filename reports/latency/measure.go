@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
 // OpName is a kind's name in reports: a Get is a read, a Put is a write.
@@ -49,14 +50,15 @@ type Window struct {
 
 // Meter measures a load while its operations pass, in memory that grows with its seconds and not with its operations.
 type Meter struct {
-	phaser  *history.Phaser
-	parts   map[Window]*part
-	all     []*part  // the same
-	waiting []timing // operations whose phases aren't known yet
-	packer  *packer
-	joiner  Joiner
-	start   time.Duration
-	running bool // the end of the load isn't known
+	phaser      *history.Phaser
+	checkpoints []history.Phase
+	parts       map[Window]*part
+	all         []*part  // the same
+	waiting     []timing // operations whose phases aren't known yet
+	packer      *packer
+	joiner      Joiner
+	start       time.Duration
+	running     bool // the end of the load isn't known
 }
 
 // timing is what a measurement needs of an operation.
@@ -94,6 +96,7 @@ func NewRunningMeter(meta history.Meta, windows ...Window) *Meter {
 
 func newMeter(h *history.History, end time.Duration, windows []Window) *Meter {
 	m := &Meter{phaser: history.NewPhaser(h.Faults, h.Meta.LoadStart, end), parts: map[Window]*part{}, packer: new(packer), start: h.Start()}
+	m.checkpoints = checkpointsOf(h.Faults)
 	for _, w := range append([]Window{{}}, windows...) {
 		if m.parts[w] == nil {
 			m.parts[w] = newPart(&h.Meta, m.start, end, w, m.packer)
@@ -104,7 +107,22 @@ func newMeter(h *history.History, end time.Duration, windows []Window) *Meter {
 }
 
 // SetFaults gives a running meter all faults so far. Call it before adding the operations that returned after they changed.
-func (m *Meter) SetFaults(faults []history.Fault) { m.phaser.SetFaults(faults) }
+func (m *Meter) SetFaults(faults []history.Fault) {
+	m.phaser.SetFaults(faults)
+	m.checkpoints = checkpointsOf(faults)
+}
+
+func checkpointsOf(faults []history.Fault) (all []history.Phase) {
+	for _, f := range faults {
+		if faultnames.IsCheckpoint(f.Name) {
+			all = append(all, history.Phase{From: f.Start, To: f.End})
+		}
+	}
+	return all
+}
+
+// Checkpoints returns Recording.Checkpoints.
+func (m *Meter) Checkpoints() []history.Phase { return m.checkpoints }
 
 // Add measures the next piece. The order of its operations only matters within each process.
 func (m *Meter) Add(piece *history.Piece) {
@@ -167,7 +185,7 @@ func (m *Meter) Outages() []history.Outage { return m.phaser.Outages() }
 func (m *Meter) Recording(w Window) *Recording {
 	p := m.parts[w]
 	if p.done == nil {
-		done := p.recording(p.end, m.phaser.Phases())
+		done := p.recording(p.end, m.phaser.Phases(), m.checkpoints)
 		done.Members = p.members
 		*p = part{done: done}
 		m.all = slices.DeleteFunc(m.all, func(other *part) bool { return other == p })
@@ -178,5 +196,5 @@ func (m *Meter) Recording(w Window) *Recording {
 // SoFar returns the first seconds of a load that still goes on. How late operations were sent, and how many ended in each phase, is of all
 // that were added.
 func (m *Meter) SoFar(seconds int) *Recording {
-	return m.parts[Window{}].recording(m.start+time.Duration(seconds)*time.Second, m.phaser.Phases())
+	return m.parts[Window{}].recording(m.start+time.Duration(seconds)*time.Second, m.phaser.Phases(), m.checkpoints)
 }

@@ -18,7 +18,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Untrusted: s.exceeded(generatorCPU, programCPU), Late: s.exceeded(sentLate, garbageCollection), LongestPause: s.Fidelity.GCPauseMax,
 		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
 		OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h),
-		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes,
+		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes, Congested: s.congested(), Crowded: s.crowded(),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)
@@ -72,14 +72,9 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	}
 	s.Claims = slices.Grow(s.Claims, len(t.claims))[:len(t.claims)]
 	for i, c := range t.claims {
-		if c.Unit == claims.Truth {
-			continue
+		if c.Unit != claims.Truth {
+			s.Claims[i] = claims.Judge(c, facts, nil)
 		}
-		facts := facts
-		if c.Metric.Name == "sustained" && s.stalledAtCap(c.Op, t.silences.in(c.Phase).Length()) {
-			facts.FewClients = ""
-		}
-		s.Claims[i] = claims.Judge(c, facts, nil)
 	}
 	s.acceptClaimedOutage()
 	facts.Checks = s.Checks

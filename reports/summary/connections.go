@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -41,17 +40,6 @@ func (s *Summary) connectionWarnings() []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("the store has too few connections for %d clients; use fewer --clients, or raise its limit", s.Meta.Clients)}
-}
-
-// stalledAtCap reports whether the store left all of the load's connections without a response for so long that it misses any sustained
-// rate, however many more connections the load might have opened.
-func (s *Summary) stalledAtCap(op string, silence time.Duration) bool {
-	const decisive = 1500 * time.Millisecond
-	if !s.Meta.ClientsCapped {
-		return false
-	}
-	unanswered := min(silence, s.Latency.Latency(op, latency.All, latency.Send).Max())
-	return unanswered-s.Latency.Slips.Max() >= decisive
 }
 
 // brieflyCapped reports whether only a few operations waited for a connection, as after a garbage collection in the store, and no claim

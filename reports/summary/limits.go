@@ -22,7 +22,7 @@ func (s *Summary) Limited() string {
 	if len(s.Storm) > 0 { // no number of clients would be enough for that
 		phase = latency.Quiet
 	}
-	if why := s.fewClients(); why != "" && s.Latency.Delayed(latency.All, phase) && !s.brieflyCapped() && !s.waitedForOutage() {
+	if why := s.fewClients(); why != "" && !s.congested() && s.Latency.Delayed(latency.All, phase) && !s.brieflyCapped() && !s.waitedForOutage() {
 		return why
 	}
 	return ""
@@ -62,11 +62,16 @@ func (f Fidelity) programsBusy() bool {
 	return f.ProgramCPU > f.GeneratorCPU && f.ProgramCPU+f.GeneratorCPU > shareLimit*float64(f.Cores)
 }
 
-// fewClients says that operations waited for a client while the store may have had room for them, or returns "". Slow answers only
-// show that a store is at its capacity if no fault explains them.
+// congested reports whether the store was stalled or at its capacity while operations waited for a client. Slow answers only show that if
+// no fault explains them.
+func (s *Summary) congested() bool {
+	return len(s.Faults) == 0 && float64(s.Meta.Congested) >= achievedMin*float64(s.Meta.Waited)
+}
+
+// fewClients says that operations waited for a client, and what helps, or returns "".
 func (s *Summary) fewClients() string {
 	m := &s.Meta
-	if m.Waited == 0 || len(s.Faults) == 0 && float64(m.Congested) >= achievedMin*float64(m.Waited) {
+	if m.Waited == 0 {
 		return ""
 	}
 	remedy := "lower the --rate or the --timeout"

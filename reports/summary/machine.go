@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
@@ -19,12 +20,10 @@ const (
 
 // machineDelays returns the delays that can have affected the load, or nil if there were none.
 func (s *Summary) machineDelays(statuses []history.Status, hasWrites bool) *delay.Record {
-	f := s.Fidelity
-	delays := f.Delays
-	if delays == nil {
-		cores := max(1, f.Cores)
-		used := delay.Usage{Cores: cores, Own: f.AllCPU - f.OtherCPU, Others: max(f.OtherCPU, f.OtherCPUPeak), Stolen: f.Steal * float64(cores)}
-		delays = delay.Estimate(s.loadEnd(), used)
+	delays := s.Fidelity.Delays
+	if delays == nil { // older releases only measured the steal time
+		delays = &delay.Record{Cores: 1}
+		delays.Add(delay.Interval{To: s.loadEnd(), Stolen: time.Duration(s.Fidelity.Steal * float64(s.loadEnd()))})
 	}
 	if len(s.Faults) == 0 && (!hasWrites || keptInMemory(statuses, delays)) {
 		delays = delays.WithoutDisk()
@@ -45,16 +44,25 @@ func keptInMemory(statuses []history.Status, delays *delay.Record) bool {
 
 func (s *Summary) delayOfLoad() delay.Delay { return s.delays.During(s.Latency.Start, s.loadEnd()) }
 
-func waitedLong(d delay.Delay) bool  { return d.Share(d.Capacity-d.Stalled) > waitLimit }
-func stalledLong(d delay.Delay) bool { return d.Share(d.Stalled) > stallLimit }
+func waitedShare(d delay.Delay) float64  { return d.Share(d.Capacity) - stalledShare(d) }
+func stalledShare(d delay.Delay) float64 { return d.Share(d.Stalled - d.Late) }
+
+// crowded returns claims.Facts.Crowded. Only runs of older releases have other programs' CPU time without the waits.
+func (s *Summary) crowded() string {
+	f := s.Fidelity
+	if f.Delays != nil || max(f.OtherCPU, f.OtherCPUPeak) <= waitLimit*float64(f.Cores) {
+		return ""
+	}
+	return fmt.Sprintf("other programs used %.1f cores, and the run's waits for them weren't measured", max(f.OtherCPU, f.OtherCPUPeak))
+}
 
 // Busy says how the machine has delayed the load, if that is enough to show in its figures or to decide a claim; otherwise "".
 func (s *Summary) Busy() string {
-	if s.delays == nil {
-		return ""
+	if s.delays == nil || s.crowded() != "" {
+		return s.crowded()
 	}
 	d := s.delayOfLoad()
-	if !waitedLong(d) && !stalledLong(d) && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Busy }) {
+	if waitedShare(d) <= waitLimit && stalledShare(d) <= stallLimit && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Busy }) {
 		return ""
 	}
 	if d.Capacity == 0 { // the cause was before or after the load
@@ -63,9 +71,10 @@ func (s *Summary) Busy() string {
 	return claims.DescribeDelay(d)
 }
 
-// delayedShares returns Document.Delayed, for the figures that decide a comparison.
+// delayedShares returns Document.Delayed, for the figures that decide a comparison. Without a phase in its name, an operation's figure is
+// that of its typical phase.
 func (s *Summary) delayedShares(facts claims.Facts, stated []claims.Claim) map[string]float64 {
-	if !s.Timed() || s.Untrusted() == "" || facts.Untrusted != "" {
+	if !s.Timed() || s.Untrusted() == "" || facts.Untrusted != "" || facts.Crowded != "" {
 		return nil
 	}
 	shares := map[string]float64{}
@@ -78,6 +87,11 @@ func (s *Summary) delayedShares(facts claims.Facts, stated []claims.Claim) map[s
 		name := c.Name()
 		switch {
 		case slices.Contains(s.Latency.Ops, c.Op) && slices.Contains([]string{"p50", "p99", "mean", "rate"}, c.Metric.Name):
+			for _, c.Phase = range []string{latency.Faulty, latency.Recovery} {
+				if s.Latency.Span(c.Phase) > 0 {
+					add(c.Name(), c)
+				}
+			}
 			c.Phase = s.Typical(c.Op)
 			add(name, c)
 		case c.Metric.Negligible > 0 && (!c.Metric.PerOp || c.Op == latency.All):
@@ -102,15 +116,15 @@ func (s *Summary) machineTrust() []Trust {
 		all = append(all, Trust{Name: "other programs", Value: fmt.Sprintf("%.2f of %d cores", f.OtherCPU, f.Cores), OK: true,
 			Doc: "CPU time that other programs used during the load"})
 	}
-	if f.AllCPU > 0 || s.delays != nil {
-		all = append(all, Trust{Name: "waited for a CPU", Value: fmt.Sprintf("%.1f %%", 100*d.Share(d.Capacity-d.Stalled)),
-			Limit: "≤ 10 %", OK: !waitedLong(d), Gates: true,
-			Doc: "share of the load in which other programs or virtual machines kept the run waiting"})
+	if f.Delays != nil || s.delays != nil {
+		all = append(all, Trust{Name: "waited for a CPU", Value: fmt.Sprintf("%.1f %%", 100*waitedShare(d)),
+			Limit: "≤ 10 %", OK: waitedShare(d) <= waitLimit, Gates: true,
+			Doc: "share of the load in which Whitewater or a member was ready to run, but got no CPU"})
 	}
-	if f.Delays != nil {
-		all = append(all, Trust{Name: "stalled", Value: fmt.Sprintf("%.1f %%", 100*d.Share(d.Stalled)),
-			Limit: "≤ 1 %", OK: !stalledLong(d), Gates: true,
-			Doc: "share of the load in which the disk or the whole machine stood still"})
+	if f.Delays != nil && s.Meta.Origin != "existing" {
+		all = append(all, Trust{Name: "stalled", Value: fmt.Sprintf("%.1f %%", 100*stalledShare(d)),
+			Limit: "≤ 1 %", OK: stalledShare(d) <= stallLimit, Gates: true,
+			Doc: "share of the load in which the disk stood still"})
 	}
 	return all
 }

@@ -10,15 +10,16 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// silences follows the spans between one answer and the next, from the load's start to its end.
+// silences follows the spans between one answer and the next, from the load's start to its end. A checkpoint isn't part of any.
 type silences struct {
-	at      time.Duration   // of the last answer
-	waiting []time.Duration // answers whose phases aren't known yet
-	longest Span
-	notable []Span          // the longest few, in descending order
-	inPhase map[string]Span // the longest part of one
-	least   time.Duration   // no span up to this length is the longest of anything before the next phase begins
-	until   time.Duration   // when that is
+	at          time.Duration // of the last answer
+	checkpoints []history.Phase
+	waiting     []time.Duration // answers whose phases aren't known yet
+	longest     Span
+	notable     []Span          // the longest few, in descending order
+	inPhase     map[string]Span // the longest part of one
+	least       time.Duration   // no span up to this length is the longest of anything before the next phase begins
+	until       time.Duration   // when that is
 }
 
 // notableGaps is how many spans are kept, in case the machine has caused the longest ones.
@@ -29,17 +30,26 @@ func (s *silences) add(answers []time.Duration, phases []history.Phase, known ti
 	s.waiting = append(s.waiting, answers...)
 	n, _ := slices.BinarySearch(s.waiting, known)
 	for _, answer := range s.waiting[:n] {
-		gap := Span{s.at, answer}
-		if gap.Length() > s.least || gap.To > s.until {
-			s.measure(gap, phases)
+		for ; len(s.checkpoints) > 0 && s.checkpoints[0].From < answer; s.checkpoints = s.checkpoints[1:] {
+			s.endAt(s.checkpoints[0].From, phases)
+			s.at = max(s.at, s.checkpoints[0].To)
 		}
-		if len(s.notable) < notableGaps || gap.Length() > s.notable[notableGaps-1].Length() {
-			at := sort.Search(len(s.notable), func(i int) bool { return s.notable[i].Length() < gap.Length() })
-			s.notable = slices.Insert(s.notable, at, gap)[:min(len(s.notable)+1, notableGaps)]
-		}
-		s.at = answer
+		s.endAt(answer, phases)
 	}
 	s.waiting = slices.Delete(s.waiting, 0, n)
+}
+
+// endAt ends the current span, unless the next one begins later.
+func (s *silences) endAt(end time.Duration, phases []history.Phase) {
+	gap := Span{s.at, max(s.at, end)}
+	if gap.Length() > s.least || gap.To > s.until {
+		s.measure(gap, phases)
+	}
+	if len(s.notable) < notableGaps || gap.Length() > s.notable[notableGaps-1].Length() {
+		at := sort.Search(len(s.notable), func(i int) bool { return s.notable[i].Length() < gap.Length() })
+		s.notable = slices.Insert(s.notable, at, gap)[:min(len(s.notable)+1, notableGaps)]
+	}
+	s.at = gap.To
 }
 
 func (s *silences) measure(gap Span, phases []history.Phase) {

@@ -48,13 +48,13 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	t.errors = errorTally{}
 	t.expiry = newExpiryTally(&h.Meta)
 	if !h.Meta.Untimed {
-		t.silences.at = h.Start()
+		t.silences = silences{at: h.Start(), checkpoints: t.meter.Checkpoints()}
 		t.end = max(h.Start(), h.End())
 	}
 	if loadWatches(h) > 0 || isClaimed(stated, "watch.lag.p99") {
 		t.lag = newLagTally(recentRevisions)
 	}
-	t.writes = &writeTally{silences: silences{at: t.silences.at}}
+	t.writes = &writeTally{silences: t.silences}
 	return t
 }
 

@@ -3,7 +3,6 @@ package footprint
 
 import (
 	"bytes"
-	"maps"
 	"runtime"
 	"runtime/metrics"
 	"slices"
@@ -28,19 +27,21 @@ type Meter struct {
 // Start begins to measure.
 func (m *Meter) Start() { m.before = takeGauge() }
 
-// Beside has the meter measure other programs, too, if the members are on this machine. The members' data is on the disk that has dir.
+// Beside has the meter measure the run's delays, too. The data of members that Whitewater starts on this machine is on the disk that has dir.
 func (m *Meter) Beside(c *cluster.Cluster, dir string) {
 	switch {
-	case c.Post != nil || alarm.VirtualTime():
+	case alarm.VirtualTime():
+	case c.Post != nil:
+		m.others = &others{}
 	case c.Prefix == "":
 		m.others = &others{dir: dir}
-	case slices.ContainsFunc(slices.Collect(maps.Values(c.Endpoints)), isLocal):
-		m.others = &others{includeStore: true, background: backgroundCores()}
+	default:
+		m.others = &others{servers: localServers(c.Endpoints)}
 	}
 }
 
-// Others begins to measure the other programs. Their CPU time counts until endLoad is called, and the delays that they cause until Finish is,
-// because members may catch up after the load. now is the run's clock.
+// Others begins to measure the delays. Other programs' CPU time counts until endLoad is called, and the delays until Finish is, because
+// members may catch up after the load. now is the run's clock.
 func (m *Meter) Others(now func() time.Duration) (endLoad func()) { return m.others.start(now) }
 
 // CPU returns the processor time that this process has used since the start.

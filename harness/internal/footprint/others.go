@@ -2,33 +2,31 @@ package footprint
 
 import (
 	"context"
-	"net"
+	"net/netip"
 	"os"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
-	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // sampleEvery is the time between two looks at all processes.
 const sampleEvery = time.Second
 
-// others measures how other programs interfere with a run: all that aren't this process or one of its descendants.
+// others measures how the machine and other programs interfere with a run. If it knows no process of the store, it can't tell those
+// programs from the store, and only measures how late this process is.
 type others struct {
-	dir string // on the members' disk
+	dir     string // on the disk of the members that this process has started; "" = there are none
+	servers []int  // the processes of a store that was already running
 
-	// includeStore says that the members aren't descendants of this process, so they count among the others. What those used without our
-	// load then stands in for the other programs, which misses any that only run during the load. The members' delays are unknown.
-	includeStore bool
-	background   float64 // in cores, before the run
-
-	stop   func() // nil = measuring hasn't begun
-	stalls stalls
-	delays delay.Record
+	stop     func() // nil = measuring hasn't begun
+	lateness lateness
+	stalls   stalls
+	delays   delay.Record
 
 	// The CPU time during the load.
 	elapsed   time.Duration
@@ -44,10 +42,11 @@ func (o *others) start(now func() time.Duration) (endLoad func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	loadEnded := make(chan struct{})
 	var measuring sync.WaitGroup
-	first := takeSample(now())
+	first := o.takeSample(now())
 	o.delays.Cores = first.usage.Cores
 	measuring.Go(func() { o.follow(ctx, first, now, loadEnded) })
-	if !o.includeStore {
+	measuring.Go(func() { o.lateness.watch(ctx, now) })
+	if o.dir != "" {
 		measuring.Go(func() { o.stalls.watch(ctx, o.dir, now) })
 	}
 	o.stop = func() {
@@ -71,8 +70,11 @@ func (o *others) follow(ctx context.Context, last sample, now func() time.Durati
 		case <-ctx.Done():
 			over = true
 		}
-		next := takeSample(now())
+		at := now()
+		late, longest := o.lateness.drain(at)
+		next := o.takeSample(at)
 		interval := next.since(last)
+		interval.Late, interval.LongestLate = late, longest
 		interval.OwnBytes, interval.AllBytes = max(interval.OwnBytes, before.OwnBytes/2), max(interval.AllBytes, before.AllBytes/2)
 		o.stalls.drainInto(&interval)
 		o.delays.Add(interval)
@@ -96,19 +98,13 @@ func (o *others) finish(f *summary.Fidelity) {
 		return
 	}
 	o.stop()
-	if !o.includeStore {
-		f.Delays = &o.delays
-	}
+	f.Delays = &o.delays
 	if o.elapsed < time.Second { // the kernel counts too coarsely for that
 		return
 	}
 	f.AllCPU = o.all.Seconds() / o.elapsed.Seconds()
 	f.OtherCPU = o.used.Seconds() / o.elapsed.Seconds()
 	f.OtherCPUPeak = max(o.peak, f.OtherCPU)
-	if o.includeStore {
-		f.OtherCPU = min(f.OtherCPU, o.background, backgroundCores())
-		f.OtherCPUPeak = f.OtherCPU
-	}
 }
 
 // sample is what the kernel has counted up to a moment.
@@ -119,9 +115,15 @@ type sample struct {
 	activity procs.Activity
 }
 
-func takeSample(at time.Duration) sample {
+func (o *others) takeSample(at time.Duration) sample {
 	s := sample{at: at}
+	if o.dir == "" && len(o.servers) == 0 {
+		return s
+	}
 	s.usage, s.counted = procs.ReadUsage()
+	for _, pid := range o.servers {
+		s.usage.Adopt(pid, os.Getpid())
+	}
 	s.activity = procs.ReadActivity(append(s.usage.Descendants(os.Getpid()), os.Getpid()))
 	return s
 }
@@ -145,23 +147,16 @@ func (s sample) since(earlier sample) delay.Interval {
 			in.MemberWaited = max(in.MemberWaited, waited)
 		}
 	}
-	if in.Wakeups == 0 { // this process has just woken up, so the kernel doesn't count that
-		in.EstimateWaits(s.usage.Cores)
-	}
 	return in
 }
 
-// backgroundCores takes a moment to measure how many cores other processes use.
-func backgroundCores() float64 {
-	const moment = 300 * time.Millisecond
-	began, before := time.Now(), takeSample(0)
-	_ = sleep.For(context.Background(), moment) // it can't fail
-	in := takeSample(time.Since(began)).since(before)
-	return in.Others.Seconds() / in.To.Seconds()
-}
-
-// isLocal reports whether an endpoint is a Unix socket, or is on the loopback interface.
-func isLocal(endpoint string) bool {
-	host, _, _ := net.SplitHostPort(endpoint)
-	return strings.HasPrefix(endpoint, "unix:") || host == "localhost" || net.ParseIP(host).IsLoopback()
+// localServers returns the processes that listen at those of the endpoints that are on the loopback interface.
+func localServers(endpoints map[history.NodeID]string) (pids []int) {
+	for _, endpoint := range endpoints {
+		address, err := netip.ParseAddrPort(strings.Replace(endpoint, "localhost:", "127.0.0.1:", 1))
+		if err == nil && address.Addr().IsLoopback() {
+			pids = append(pids, procs.Listening(address.Port())...)
+		}
+	}
+	return pids
 }

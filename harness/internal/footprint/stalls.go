@@ -17,11 +17,9 @@ const (
 	// A sync is late if it takes usualFactor times as long as the quickest one, and at least usualSync, which is etcd's advice for its p99.
 	usualFactor = 4
 	usualSync   = 10 * time.Millisecond
-	// frozenAfter is how late a timer must fire to show that this process didn't run at all.
-	frozenAfter = 100 * time.Millisecond
 )
 
-// stalls measures for how long the disk, or the whole machine, stands still.
+// stalls measures for how long the disk stands still.
 type stalls struct {
 	mu      sync.Mutex
 	found   delay.Interval // since the last drain
@@ -47,12 +45,9 @@ func (s *stalls) watch(ctx context.Context, dir string, now func() time.Duration
 		}
 		s.endSync(now(), max(usualSync, usualFactor*quickest))
 
-		pause := min(max(probeEvery, probeRatio*quickest), sampleEvery)
-		due := now() + pause
-		if sleep.For(ctx, pause) != nil {
+		if sleep.For(ctx, min(max(probeEvery, probeRatio*quickest), sampleEvery)) != nil {
 			return
 		}
-		s.addLateness(now() - due)
 	}
 }
 
@@ -80,19 +75,11 @@ func (s *stalls) countSync(until time.Duration) {
 	}
 }
 
-func (s *stalls) addLateness(late time.Duration) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if late >= frozenAfter {
-		s.found.Frozen += late
-	}
-}
-
 // drainInto moves what was found to an interval that ends now.
 func (s *stalls) drainInto(in *delay.Interval) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.countSync(in.To)
-	in.Disk, in.LongestSync, in.Frozen = s.found.Disk, s.found.LongestSync, s.found.Frozen
+	in.Disk, in.LongestSync = s.found.Disk, s.found.LongestSync
 	s.found = delay.Interval{}
 }

@@ -18,16 +18,14 @@ func TestAStallCountsWhenItHappens(t *testing.T) {
 	}
 	s.beginSync(100 * ms)
 	s.endSync(109*ms, usualSync)
-	s.addLateness(20 * ms)
-	if in := drain(1000 * ms); in.Disk+in.Frozen != 0 {
+	if in := drain(1000 * ms); in.Disk != 0 {
 		t.Errorf("without a stall: %+v", in)
 	}
 	s.beginSync(1200 * ms)
 	first, second := drain(2000*ms), drain(3000*ms)
 	s.endSync(3700*ms, usualSync)
-	s.addLateness(150 * ms)
 	third := drain(4000 * ms)
-	if first.Disk != 790*ms || second.Disk != 1000*ms || third.Disk != 700*ms+probeEvery || third.LongestSync != 2490*ms || third.Frozen != 150*ms {
+	if first.Disk != 790*ms || second.Disk != 1000*ms || third.Disk != 700*ms+probeEvery || third.LongestSync != 2490*ms {
 		t.Errorf("got %+v, %+v, %+v", first, second, third)
 	}
 }

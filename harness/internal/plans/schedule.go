@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -135,5 +136,11 @@ func stormOf(s *scenarios.Scenario) nemesis.Schedule {
 	}
 	return storm.Plan(seed.Seed(s.Seed).Stream("storm"), storm.Options{
 		Faults: of.Of, Nodes: s.Target.Nodes, From: of.T, Until: s.Load.Duration, Election: s.StormPace(), LoadOnly: s.Faults.NoProbes,
+		Measured: slices.ContainsFunc(s.Claims, isAboutLoad),
 	})
+}
+
+func isAboutLoad(stated scenarios.Claim) bool {
+	c, err := claims.Parse(stated.Expr)
+	return err == nil && !c.Metric.OfChecks
 }

@@ -1,6 +1,7 @@
 package delay
 
 import (
+	"cmp"
 	"sort"
 	"time"
 )
@@ -11,7 +12,7 @@ type Delay struct {
 
 	// The following are parts of Span, and each includes Stalled.
 
-	// Stalled is the time in which the disk or the whole machine stood still.
+	// Stalled is the time in which the disk or Whitewater stood still.
 	Stalled time.Duration
 	// Member is the time for which the slowest member was held up.
 	Member time.Duration
@@ -22,14 +23,14 @@ type Delay struct {
 
 	// Waited is the sum of all threads' waits for a CPU.
 	Waited time.Duration
-	// Wakeup is the mean wait for a CPU in the worst interval, and LongestStall the longest time for which anything stood still.
-	Wakeup, LongestStall time.Duration
+	// Wakeup is the mean wait for a CPU in the worst interval.
+	Wakeup time.Duration
+	// LongestSync and LongestLate are the longest times for which the disk and Whitewater stood still.
+	LongestSync, LongestLate time.Duration
 	// Others is the CPU time of other programs, and Stolen that of other virtual machines.
 	Others, Stolen time.Duration
-	// Frozen is the part of Stalled in which the whole machine stood still.
-	Frozen time.Duration
-
-	estimated bool // some of the waits for a CPU weren't measured
+	// Late is the part of Stalled in which Whitewater couldn't run.
+	Late time.Duration
 }
 
 // These factors were fitted to the first half of the recordings in harness/calibration/testdata.
@@ -69,23 +70,23 @@ func (r *Record) During(from, to time.Duration) Delay {
 // add adds a part of an interval. Waits for a CPU are spread evenly over it, but its longest stall may lie anywhere.
 func (d *Delay) add(in Delay, overlap time.Duration) {
 	part := in.Share(overlap)
-	stalled := min(in.Stalled, overlap, scale(in.Stalled, part)+2*in.LongestStall)
+	stalled := min(in.Stalled, overlap, scale(in.Stalled, part)+2*max(in.LongestSync, in.LongestLate))
 	withStall := func(lost time.Duration) time.Duration { return min(overlap, stalled+scale(lost-in.Stalled, part)) }
 	d.Stalled += stalled
-	d.Frozen += min(in.Frozen, stalled)
+	d.Late += min(in.Late, stalled)
 	d.Member += withStall(in.Member)
 	d.Capacity += withStall(in.Capacity)
 	d.Requests += withStall(in.Requests)
-	d.estimated = d.estimated || in.estimated
 	d.Waited += scale(in.Waited, part)
 	d.Others += scale(in.Others, part)
 	d.Stolen += scale(in.Stolen, part)
-	d.Wakeup, d.LongestStall = max(d.Wakeup, in.Wakeup), max(d.LongestStall, in.LongestStall)
+	d.Wakeup = max(d.Wakeup, in.Wakeup)
+	d.LongestSync, d.LongestLate = max(d.LongestSync, in.LongestSync), max(d.LongestLate, in.LongestLate)
 }
 
 // delay attributes the waits of an interval. Whoever used the CPUs or the disk has caused them, in proportion.
 func (in Interval) delay(cores int) Delay {
-	d := Delay{Span: in.To - in.From, Others: in.Others, Stolen: in.Stolen, estimated: in.Estimated}
+	d := Delay{Span: in.To - in.From, Others: in.Others, Stolen: in.Stolen}
 	if d.Span <= 0 {
 		return Delay{}
 	}
@@ -95,14 +96,18 @@ func (in Interval) delay(cores int) Delay {
 		diskBlame = max(0, 1-journaled*float64(in.OwnBytes)/float64(max(1, in.AllBytes)))
 	}
 	stolen := in.Stolen / time.Duration(max(1, cores))
-	d.Frozen = max(0, min(in.Frozen, d.Span-in.Own/time.Duration(max(1, cores)))) // the run may have kept all CPUs busy by itself
-	d.Stalled = min(d.Span, d.Frozen+scale(in.Disk, diskBlame))
+	d.Late = max(0, min(in.Late, d.Span-in.Own/time.Duration(max(1, cores)))) // no time is lost while the run keeps all CPUs busy
+	// Whitewater is also late while it waits for a CPU, so those two don't add up.
+	lost := func(waited time.Duration) time.Duration {
+		return min(d.Span, scale(in.Disk, diskBlame)+max(d.Late, waited))
+	}
+	d.Stalled = lost(0)
 	d.Waited = scale(in.Waited, cpuBlame)
-	d.Member = min(d.Span, d.Stalled+stolen+scale(min(in.MemberWaited, d.Span), cpuBlame))
-	d.Capacity = min(d.Span, d.Stalled+stolen+scale(min(in.Waited, d.Span), cpuBlame))
-	d.Requests = min(d.Span, d.Stalled+scale(stolen+min(d.Waited, in.Others), queueing))
+	d.Member = lost(stolen + scale(min(in.MemberWaited, d.Span), cpuBlame))
+	d.Capacity = lost(stolen + scale(min(in.Waited, d.Span), cpuBlame))
+	d.Requests = lost(scale(stolen+min(d.Waited, in.Others), queueing))
 	d.Wakeup = d.Waited / time.Duration(max(1, in.Wakeups))
-	d.LongestStall = max(d.Frozen, scale(in.LongestSync, diskBlame))
+	d.LongestSync, d.LongestLate = scale(in.LongestSync, diskBlame), cmp.Or(in.LongestLate, in.Late)
 	return d
 }
 
@@ -122,12 +127,15 @@ type Request struct {
 func (d Delay) Of(r Request) time.Duration {
 	waits := scale(d.Wakeup, wakeupsPerRequest*min(tailFactor, .5/(1-r.Quantile)))
 	queued := scale(r.Latency, d.Share(d.Requests-d.Stalled))
-	if !d.estimated { // time on the network or in a timer doesn't grow on a busy machine, so the request's own waits limit that
-		queued = min(queued, scale(waits, batching)+scale(time.Second, d.Share(d.Waited)/max(1, r.Rate))+scale(r.Latency, d.Share(d.Stolen)))
-	}
+	// Time on the network or in a timer doesn't grow on a busy machine, so the request's own waits limit that.
+	queued = min(queued, scale(waits, batching)+scale(time.Second, d.Share(d.Waited)/max(1, r.Rate))+scale(r.Latency, d.Share(d.Stolen)))
 	added := waits + queued + scale(r.Latency, d.Share(d.Stalled))
-	if r.Slower <= d.Share(stallsPerRequest*d.Stalled+unprobed+r.Latency) {
-		added += stallsPerRequest * d.LongestStall
+	// Only the slowest requests can have met a stall, or the queue that it has left.
+	if r.Slower <= d.Share(stallsPerRequest*(d.Stalled-d.Late)+unprobed+r.Latency) {
+		added += stallsPerRequest * d.LongestSync
+	}
+	if r.Slower <= d.Share(stallsPerRequest*max(d.Late, d.LongestLate)+r.Latency) {
+		added += d.LongestLate
 	}
 	return min(r.Latency, added)
 }

@@ -18,8 +18,8 @@ func TestWaitsAreBlamedOnWhoeverUsedTheMachine(t *testing.T) {
 		"beside an equal":       {delay.Interval{Own: second, Others: second, Waited: 3 * second, MemberWaited: 800 * millisecond}, 400 * millisecond, 0},
 		"on a spare CPU":        {delay.Interval{Own: second, Others: second}, 0, 0},
 		"under a hypervisor":    {delay.Interval{Own: second, Stolen: 600 * millisecond}, 300 * millisecond, 0},
-		"suspended":             {delay.Interval{Frozen: 700 * millisecond}, 700 * millisecond, 700 * millisecond},
-		"late by its own work":  {delay.Interval{Own: 2 * second, Frozen: 700 * millisecond}, 0, 0},
+		"suspended":             {delay.Interval{Late: 700 * millisecond}, 700 * millisecond, 700 * millisecond},
+		"late by its own work":  {delay.Interval{Own: 2 * second, Late: 700 * millisecond}, 0, 0},
 		"a stall, light writes": {delay.Interval{Disk: 500 * millisecond, OwnBytes: 5e6, AllBytes: 9e6}, 500 * millisecond, 500 * millisecond},
 		"a stall, heavy writes": {delay.Interval{Disk: 500 * millisecond, OwnBytes: 100e6, AllBytes: 150e6}, 0, 0},
 		"a stall, both heavy":   {delay.Interval{Disk: 500 * millisecond, OwnBytes: 100e6, AllBytes: 400e6}, 250 * millisecond, 250 * millisecond},
@@ -33,7 +33,7 @@ func TestWaitsAreBlamedOnWhoeverUsedTheMachine(t *testing.T) {
 		if before, after := r.During(0, 5*second), r.During(6*second, 9*second); before.Requests+after.Requests != 0 {
 			t.Errorf("%s: delays at other times: %+v, %+v", name, before, after)
 		}
-		if d := r.WithoutDisk().During(0, 10*second); d.Stalled != min(test.stalled, test.in.Frozen) {
+		if d := r.WithoutDisk().During(0, 10*second); d.Stalled != min(test.stalled, test.in.Late) {
 			t.Errorf("%s, without the disk: %+v", name, d)
 		}
 	}

@@ -19,16 +19,15 @@ type Interval struct {
 	Others time.Duration `json:"others,omitempty"`
 	// Stolen is the time for which a hypervisor withheld CPUs that had work to do.
 	Stolen time.Duration `json:"stolen,omitempty"`
-	// Frozen is how long Whitewater didn't run at all, as in a suspended virtual machine.
-	Frozen time.Duration `json:"frozen,omitempty"`
+	// Late is for how long Whitewater couldn't run, and LongestLate the longest such time; 0 = it may have been all of Late.
+	Late        time.Duration `json:"frozen,omitempty"`
+	LongestLate time.Duration `json:"longest_frozen,omitempty"`
 
 	// Waited is how long all threads of the run were runnable without a CPU, in a total of Wakeups waits.
 	Waited  time.Duration `json:"waited,omitempty"`
 	Wakeups int64         `json:"wakeups,omitempty"`
 	// MemberWaited is the same for the threads of the member that waited longest.
 	MemberWaited time.Duration `json:"member_waited,omitempty"`
-	// Estimated says that these waits weren't measured.
-	Estimated bool `json:"estimated,omitempty"`
 
 	// Disk is how long the disk was stalled, and LongestSync the most by which one fsync was late.
 	Disk        time.Duration `json:"disk,omitempty"`
@@ -50,7 +49,7 @@ const (
 // Add appends the next interval, unless the machine hardly interfered in it.
 func (r *Record) Add(next Interval) {
 	d := next.delay(r.Cores)
-	if d.Stalled == 0 && d.Share(d.Requests) < negligible {
+	if d.Stalled == 0 && next.Late == 0 && d.Share(d.Requests) < negligible {
 		return
 	}
 	if r.Intervals = append(r.Intervals, next); len(r.Intervals) <= maxIntervals {
@@ -74,11 +73,11 @@ func (in *Interval) extend(next Interval) {
 	in.Own += next.Own
 	in.Others += next.Others
 	in.Stolen += next.Stolen
-	in.Frozen += next.Frozen
+	in.Late += next.Late
+	in.LongestLate = max(in.LongestLate, next.LongestLate)
 	in.Waited += next.Waited
 	in.Wakeups += next.Wakeups
 	in.MemberWaited += next.MemberWaited
-	in.Estimated = in.Estimated || next.Estimated
 	in.Disk += next.Disk
 	in.LongestSync = max(in.LongestSync, next.LongestSync)
 	in.OwnBytes += next.OwnBytes
@@ -96,30 +95,6 @@ func (r *Record) WithoutDisk() *Record {
 		without.Add(in)
 	}
 	return without
-}
-
-// Usage is how a machine's CPUs were used over a whole load, in cores.
-type Usage struct {
-	Cores               int
-	Own, Others, Stolen float64
-}
-
-// Estimate returns the record up to the end of a load whose waits weren't measured: an older release ran it, or didn't start its members.
-func Estimate(length time.Duration, used Usage) *Record {
-	r := &Record{Cores: max(1, used.Cores)}
-	whole := Interval{To: length, Own: scale(length, used.Own), Others: scale(length, used.Others), Stolen: scale(length, used.Stolen)}
-	whole.EstimateWaits(r.Cores)
-	r.Add(whole)
-	return r
-}
-
-// EstimateWaits fills in waits that weren't measured. It assumes that threads wait the more often, the fuller the machine is, and that they
-// wake up ten thousand times a second.
-func (in *Interval) EstimateWaits(cores int) {
-	length := in.To - in.From
-	full := min(1, float64(in.Own+in.Others)/float64(max(1, length))/float64(cores))
-	in.Waited, in.Wakeups = scale(length, full*full), 10*length.Milliseconds()
-	in.MemberWaited, in.Estimated = in.Waited, true
 }
 
 func scale(d time.Duration, factor float64) time.Duration { return time.Duration(float64(d) * factor) }

@@ -26,6 +26,7 @@ type Options struct {
 	From, Until time.Duration
 	Election    time.Duration // the timeout
 	LoadOnly    bool          // it may send no writes of its own
+	Measured    bool          // claims are about its load, so no checkpoint may stop that
 }
 
 // Plan draws a storm. The same options and random numbers give the same steps. It returns none if the faults need more members.
@@ -47,7 +48,9 @@ func Plan(rng *rand.Rand, o Options) nemesis.Schedule {
 	if len(p.steps) > 0 && !o.LoadOnly {
 		p.addBursts()
 	}
-	p.addCheckpoints()
+	if !o.Measured {
+		p.addCheckpoints()
+	}
 	p.leaveMinority()
 	return p.steps.Sorted()
 }

@@ -1,0 +1,117 @@
+package claims
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/heldrate"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// bias is something other than the store that may have made it look worse.
+type bias struct {
+	without float64 // what the figure might have been otherwise
+	cause   bounds.Cause
+	why     string
+}
+
+const (
+	untrustworthy  = "the numbers cannot be trusted: "
+	ownConnections = "the errors came from Whitewater's own connections; use fewer --clients, or raise the store's connection limit"
+)
+
+// doubtBiases adds what the figure might have been without any bias. They add up, so they are one source of doubt, named after the largest.
+func (j *Judged) doubtBiases(whole Facts) {
+	f := j.narrow(whole)
+	biases := slices.Concat(j.ownBiases(f), j.doubtClients(f), j.machineBiases(whole))
+	var sum, largest float64
+	var named bias
+	for _, b := range biases {
+		size := math.Abs(b.without - j.Value)
+		if size > 0 {
+			sum += size
+		}
+		if size > largest {
+			largest, named = size, b
+		}
+	}
+	if sum > 0 {
+		distance := j.best(f) - j.Value
+		j.doubt(named.cause, bounds.Exactly(j.Value+math.Copysign(min(sum, math.Abs(distance)), distance)), named.why)
+	}
+}
+
+// ownBiases returns what the figure might have been if Whitewater had had enough CPU time and connections, and had always been on time.
+func (j *Judged) ownBiases(f Facts) []bias {
+	biases := []bias{{j.withoutErrors(f.OwnErrors, f.Recording), bounds.Whitewater, ownConnections}}
+	if late := j.lateness(f); late > 0 {
+		why := cmp.Or(f.Late, "Whitewater sent requests "+ShowDuration(late)+" late")
+		biases = append(biases, bias{j.Value - float64(late), bounds.Scope, untrustworthy + why})
+	}
+	if f.Overworked != "" && j.Unit == Rate {
+		biases = append(biases, bias{j.best(f), bounds.Whitewater, f.Overworked})
+	}
+	if f.Untrusted != "" && j.latency() {
+		biases = append(biases, bias{0, bounds.Scope, untrustworthy + f.Untrusted})
+		if !f.Recording.Open { // a closed loop that is held up puts less load on the store, which may then look faster
+			j.doubt(bounds.Scope, bounds.Unlimited, untrustworthy+f.Untrusted)
+		}
+	}
+	return biases
+}
+
+// lateness returns what sending requests late may have added to the claim's time. For a latency, that is at most its difference from the
+// same figure from sending, which also has the waits for a client.
+func (j *Judged) lateness(f Facts) time.Duration {
+	slips := f.Recording.Slips
+	switch {
+	case j.Metric.Timeless && j.Unit == Duration:
+		return max(f.LongestPause, slips.Max())
+	case !j.latency():
+		return 0
+	}
+	statistic := func(h *latency.Histogram) time.Duration { return h.Quantile(j.quantile()) }
+	if j.Metric.Name == "mean" {
+		statistic = (*latency.Histogram).Mean
+	}
+	sent := f.Recording.Latency(j.Op, j.Phase, latency.Send)
+	return min(statistic(slips), statistic(j.histogram(f))-statistic(sent))
+}
+
+// withoutErrors returns what the figure would have been if some of its failed operations had succeeded.
+func (j *Judged) withoutErrors(errors int64, r *latency.Recording) float64 {
+	failed := float64(r.Count(j.filter(history.Fail, history.Unknown)))
+	own, all := min(failed, float64(errors)), float64(max(1, j.due(r)))
+	switch {
+	case !j.Metric.PerOp:
+	case j.Unit == Share && j.Metric.Higher:
+		return j.Value + own/all
+	case j.Unit == Share:
+		return j.Value - own/all
+	case j.Unit == Rate && failed-own <= errorShare*all:
+		return j.Value * all / max(1, all-own)
+	}
+	return j.Value
+}
+
+// best returns the figure of a perfect store. Even that can't answer more than was offered.
+func (j *Judged) best(f Facts) float64 {
+	r := f.Recording
+	switch {
+	case j.Unit == Share && j.Metric.Higher:
+		return 1
+	case j.Unit == Share || j.Unit == Duration || j.Unit == Elections:
+		return 0
+	case j.Unit != Rate:
+		return j.Value
+	case !r.Open || r.Span(j.Phase) == 0:
+		return math.Inf(1)
+	case j.HeldRate:
+		return max(j.Value, j.Limit/heldrate.Share)
+	}
+	return max(j.Value, j.dueRate(r), j.offered(f, r.Flow(j.Op, j.Phase))) * (1 + paceTolerance)
+}

@@ -1,0 +1,150 @@
+package claims
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+)
+
+// This file says how much of a figure comes from having too few clients.
+
+// doubtClients allows for operations that waited for a free client.
+func (j *Judged) doubtClients(f Facts) (biases []bias) {
+	r, op, phase := f.Recording, j.Op, j.Phase
+	switch {
+	case !j.Metric.PerOp && !j.Metric.Gap:
+		return nil
+	case j.Metric.Name == "unavailable.max":
+		op = latency.All
+	case j.Metric.Gap:
+		op = latency.Writes
+	case j.Unit == Ratio:
+		phase = latency.All
+	}
+	ours := f.ownWaitsShare(op, phase)
+	if ours == 0 {
+		return nil
+	}
+	without := j.Value
+	switch {
+	case j.Metric.Gap: // clients that are stuck don't notice that the store is back, but only until they give up
+		without = max(0, j.Lo-2*float64(r.Latency(latency.All, latency.All, latency.Send).Max()))
+	case j.Unit == Duration:
+		without = min(j.Value, float64(max(j.withoutWaits(r), j.leastBySilence(f))))
+	case j.Unit == Rate:
+		without += ours * (j.best(f) - j.Value)
+	case j.Unit == Ratio:
+		j.doubt(bounds.Whitewater, bounds.Unlimited, f.FewClients)
+	default:
+		j.doubt(bounds.Whitewater, j.shareWithEnoughClients(r), f.FewClients)
+	}
+	return []bias{{without, bounds.Whitewater, f.FewClients}}
+}
+
+// ownWaitsShare returns the share of some operations whose waits for a client may be Whitewater's doing. Such a wait is only the store's if the
+// load has found the store congested, and if requests of the same kind kept the clients busy.
+func (f Facts) ownWaitsShare(selector, phase string) float64 {
+	switch {
+	case f.FewClients == "" || !f.Recording.Delayed(selector, phase):
+		return 0
+	case f.Congested:
+		return heldUpShare(f.Recording, selector, phase)
+	}
+	return 1
+}
+
+// heldUpShare returns the share of some operations that are of a kind which waited for a client while a much slower kind had them all.
+func heldUpShare(r *latency.Recording, selector, phase string) float64 {
+	// A busy client is more likely to have a slow request than a fast one, so this weighs each latency by itself.
+	holdingTime := func(op string) float64 {
+		sent := r.Latency(op, phase, latency.Send)
+		mean, deviation := float64(max(1, sent.Mean())), float64(sent.StdDev())
+		return mean + deviation*deviation/mean
+	}
+	longest := 0.0
+	for _, op := range r.Ops {
+		longest = max(longest, holdingTime(op))
+	}
+	var heldUp, all int64
+	for _, op := range latency.Included(selector, r.Ops) {
+		count := r.Latency(op, phase, latency.Due).Count()
+		all += count
+		if holdingTime(op) < longest/2 && r.Delayed(op, phase) {
+			heldUp += count
+		}
+	}
+	return float64(heldUp) / float64(max(1, all))
+}
+
+// shareWithEnoughClients returns where a share may lie if fewer requests met the trouble than would have. The errors of those that were
+// sent have happened in any case.
+func (j *Judged) shareWithEnoughClients(r *latency.Recording) bounds.Range {
+	errors := float64(r.Count(j.filter(history.Fail, history.Unknown))) / float64(max(1, j.due(r)))
+	perfect := j.Value == 0 && !j.Metric.Higher || j.Value == 1 && j.Metric.Higher
+	switch {
+	case perfect && r.LeftShare() <= errorShare:
+		return bounds.Exactly(j.Value)
+	case j.Metric.Name == "availability":
+		return bounds.Between(0, complement(errors))
+	case j.Metric.Name == "error_rate":
+		return bounds.Between(errors, 1)
+	}
+	return bounds.Between(0, 1)
+}
+
+// withoutWaits returns the least that the claim's latency would have been with enough clients. It counts from sending, and as if
+// the operations that were never sent had been the fastest. They can't have been much faster than the others, however: a few clients send
+// the most while the store is fast.
+func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
+	all, sent := r.Latency(j.Op, j.Phase, latency.Due), r.Latency(j.Op, j.Phase, latency.Send)
+	if j.Metric.Name == "mean" {
+		return time.Duration(float64(sent.Mean()) * float64(sent.Count()) / float64(max(1, all.Count())))
+	}
+	if j.Metric.Name == "stddev" {
+		return sent.StdDev()
+	}
+	const weightOfUnsent = 1.5 // at most
+	beyond := (1 - cmp.Or(j.Metric.Quantile, 1)) * min(float64(all.Count()), weightOfUnsent*float64(sent.Count()))
+	if beyond >= float64(sent.Count()) {
+		return 0
+	}
+	return sent.Quantile(1 - beyond/float64(sent.Count()))
+}
+
+// leastBySilence returns the least that the claim's percentile is because of the longest time without a response, however many clients
+// there had been. A fault may have kept clients stuck after the store was back, so the end of that time then doesn't count.
+func (j *Judged) leastBySilence(f Facts) time.Duration {
+	if f.Unavailable == nil || j.Metric.Quantile == 0 || j.Partial() || heldUpShare(f.Recording, j.Op, j.Phase) > 0 {
+		return 0
+	}
+	r := f.Recording
+	silence, _ := f.Unavailable(j.Phase)
+	if j.coversFault(r) {
+		silence -= r.Latency(latency.All, latency.All, latency.Send).Max()
+	}
+	return silence - time.Duration((1-j.Metric.Quantile)*float64(r.Span(j.Phase)))
+}
+
+// doubtOmission allows for coordinated omission: while a fault stalls the clients of a closed loop, they don't send the requests that would
+// have been slow or failed.
+func (j *Judged) doubtOmission(f Facts) {
+	const stall = time.Second
+	if f.Recording.Open || !j.Metric.PerOp || !j.coversFault(f.Recording) {
+		return
+	}
+	longest := j.histogram(f).Max()
+	why := fmt.Sprintf("a closed loop sends few requests while the store stalls, as it did for %s; use a --rate", ShowDuration(longest))
+	switch {
+	case longest < stall:
+	case j.Unit == Duration:
+		j.doubt(bounds.Scope, bounds.Exactly(float64(longest)), why)
+	case j.Unit == Share && j.Metric.Higher && j.Value < 1:
+		j.doubt(bounds.Scope, bounds.Exactly(0), why)
+	case j.Unit == Share && !j.Metric.Higher && j.Value > 0:
+		j.doubt(bounds.Scope, bounds.Exactly(1), why)
+	}
+}
