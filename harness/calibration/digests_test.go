@@ -23,18 +23,26 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// This file keeps a benchmark in about two kilobytes, from which its verdicts can be computed again.
+// This file keeps a benchmark in a few kilobytes, from which its verdicts can be computed again.
 
-// digest is a benchmark of puts without faults.
+// digest is a benchmark of puts.
 type digest struct {
 	Store   string
 	Variant string // "base", "unchanged", or "slower"
 	Meta    history.Meta
 	Machine summary.Fidelity
 	Seconds []digestSecond // of the load, by when their operations were due
-	Slips   logHistogram   // how late operations were sent
-	Backlog logHistogram   // how long after the start of the load the last operations of the warm-up succeeded
+	// Slips says how late operations were sent, by the coarse bucket of their latency.
+	Slips   map[int]logHistogram
+	Backlog logHistogram // how long after the start of the load the last operations of the warm-up succeeded
+
+	// With faults, the exact times matter, so Ops takes the place of Seconds and Slips.
+	Faults []history.Fault `json:",omitempty"`
+	Ops    []digestOp      `json:",omitempty"`
 }
+
+// digestOp has an operation's outcome, the milliseconds since the one before was due, and the buckets of its slip and of its latency.
+type digestOp [4]int
 
 // digestSecond has the latencies of one second's operations, by their outcomes.
 type digestSecond map[history.Outcome]logHistogram
@@ -44,15 +52,26 @@ type logHistogram map[int]int
 
 const bucketFactor = 1.02
 
-func (h logHistogram) add(d time.Duration) {
-	h[int(math.Round(math.Log(max(1, float64(d.Microseconds())))/math.Log(bucketFactor)))]++
+// coarse is how many buckets make up a coarse one.
+const coarse = 10
+
+func bucketOf(d time.Duration) int {
+	return int(math.Round(math.Log(max(1, float64(d.Microseconds()))) / math.Log(bucketFactor)))
 }
+
+// slipBucketOf rounds to a coarse bucket, which takes less space.
+func slipBucketOf(d time.Duration) int { return (bucketOf(d) + coarse/2) / coarse * coarse }
+
+func durationOf(bucket int) time.Duration {
+	return time.Duration(math.Pow(bucketFactor, float64(bucket)) * float64(time.Microsecond))
+}
+
+func (h logHistogram) add(d time.Duration) { h[bucketOf(d)]++ }
 
 // durations returns all that were counted, in ascending order.
 func (h logHistogram) durations() (all []time.Duration) {
 	for _, bucket := range slices.Sorted(maps.Keys(h)) {
-		d := time.Duration(math.Pow(bucketFactor, float64(bucket)) * float64(time.Microsecond))
-		all = append(all, slices.Repeat([]time.Duration{d}, h[bucket])...)
+		all = append(all, slices.Repeat([]time.Duration{durationOf(bucket)}, h[bucket])...)
 	}
 	return all
 }
@@ -60,15 +79,22 @@ func (h logHistogram) durations() (all []time.Duration) {
 // digestOf returns the digest of a history, without its store and variant.
 func digestOf(h *history.History, machine summary.Fidelity) digest {
 	m := &h.Meta
-	r := digest{Machine: machine, Slips: logHistogram{}, Backlog: logHistogram{}, Meta: history.Meta{
+	r := digest{Machine: machine, Slips: map[int]logHistogram{}, Backlog: logHistogram{}, Faults: h.Faults, Meta: history.Meta{
 		Run: m.Run, Open: m.Open, Rate: m.Rate, LoadStart: m.LoadStart, LoadEnd: m.LoadEnd, Unsent: m.Unsent,
 		Clients: m.Clients, MostClients: m.MostClients, ClientsCapped: m.ClientsCapped, Waited: m.Waited, Congested: m.Congested,
 	}}
-	for _, op := range h.Ops {
+	lastDue := m.LoadStart
+	for _, op := range slices.SortedStableFunc(slices.Values(h.Ops), func(a, b history.Op) int { return cmp.Compare(a.Due, b.Due) }) {
 		if op.Stage == history.Warmup && op.Return > m.LoadStart && op.Result.Outcome == history.OK {
 			r.Backlog.add(op.Return - m.LoadStart)
 		}
 		if op.Stage != history.Load {
+			continue
+		}
+		slip, took := slipBucketOf(op.Call-op.Due), bucketOf(op.Return-op.Due)
+		if len(h.Faults) > 0 {
+			gap := (op.Due - lastDue).Round(time.Millisecond)
+			r.Ops, lastDue = append(r.Ops, digestOp{int(op.Result.Outcome), int(gap.Milliseconds()), slip, took}), lastDue+gap
 			continue
 		}
 		number := int(max(0, op.Due-m.LoadStart) / time.Second)
@@ -80,14 +106,24 @@ func digestOf(h *history.History, machine summary.Fidelity) digest {
 			second[op.Result.Outcome] = logHistogram{}
 		}
 		second[op.Result.Outcome].add(op.Return - op.Due)
-		r.Slips.add(op.Call - op.Due)
+		if r.Slips[took/coarse] == nil {
+			r.Slips[took/coarse] = logHistogram{}
+		}
+		r.Slips[took/coarse][slip]++
 	}
 	return r
 }
 
-// history returns a history with the same figures. Each second's operations are evenly spaced, and the slowest were sent latest.
+// history returns a history with the same figures. Without faults, each second's operations are evenly spaced.
 func (r digest) history() *history.History {
-	h, rng := &history.History{Meta: r.Meta}, rand.New(rand.NewPCG(1, 1))
+	h, rng := &history.History{Meta: r.Meta, Faults: r.Faults}, rand.New(rand.NewPCG(1, 1))
+	due := r.Meta.LoadStart
+	for _, numbers := range r.Ops {
+		due += time.Duration(numbers[1]) * time.Millisecond
+		op := put(history.Load, history.Outcome(numbers[0]), due+durationOf(numbers[3]))
+		op.Process, op.Due, op.Call = history.Process(len(h.Ops)), due, min(due+durationOf(numbers[2]), op.Return)
+		h.Ops = append(h.Ops, op)
+	}
 	for number, second := range r.Seconds {
 		var ops []history.Op
 		for _, outcome := range slices.Sorted(maps.Keys(second)) {
@@ -103,7 +139,7 @@ func (r digest) history() *history.History {
 			h.Ops = append(h.Ops, op)
 		}
 	}
-	if r.Meta.Open {
+	if r.Meta.Open && len(r.Faults) == 0 {
 		r.sendLate(h)
 	}
 	for _, late := range r.Backlog.durations() {
@@ -119,10 +155,16 @@ func (r digest) history() *history.History {
 }
 
 func (r digest) sendLate(h *history.History) {
-	slips := r.Slips.durations()
-	slices.SortStableFunc(h.Ops, func(a, b history.Op) int { return cmp.Compare(a.Return-a.Due, b.Return-b.Due) })
+	slips := map[int][]time.Duration{}
+	for bucket, histogram := range r.Slips {
+		slips[bucket] = histogram.durations()
+	}
 	for i := range h.Ops {
-		h.Ops[i].Call = min(h.Ops[i].Due+slips[i], h.Ops[i].Return)
+		op := &h.Ops[i]
+		bucket := bucketOf(op.Return-op.Due+time.Microsecond/2) / coarse
+		if left := slips[bucket]; len(left) > 0 {
+			op.Call, slips[bucket] = min(op.Due+left[0], op.Return), left[1:]
+		}
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -57,9 +58,20 @@ type machine struct {
 
 var (
 	idle      = machine{"idle", 1, summary.Fidelity{Cores: 4, AllCPU: 1.5}}
-	busy      = machine{"busy", 1.3, summary.Fidelity{Cores: 4, AllCPU: 2.05, OtherCPU: .55, OtherCPUPeak: .6}}
-	saturated = machine{"saturated", 1.3, summary.Fidelity{Cores: 4, AllCPU: 4, OtherCPU: 3, OtherCPUPeak: 3.5, GCPauseMax: 30 * time.Millisecond}}
+	busy      = machine{"busy", 1.3, beside(delay.Interval{Own: seconds(1.5), Others: seconds(.6), Waited: seconds(.28), Wakeups: 10_000})}
+	saturated = machine{"saturated", 1.3, beside(delay.Interval{Own: seconds(.5), Others: seconds(3.5), Waited: time.Second, Wakeups: 10_000})}
 )
+
+// beside returns what a run on four cores measures if each second of its first minute is like this one.
+func beside(second delay.Interval) summary.Fidelity {
+	record := &delay.Record{Cores: 4}
+	second.MemberWaited = second.Waited
+	for second.From = 0; second.From < time.Minute; second.From += time.Second {
+		second.To = second.From + time.Second
+		record.Add(second)
+	}
+	return summary.Fidelity{Cores: 4, OtherCPU: second.Others.Seconds(), Delays: record}
+}
 
 // driftingStore has log-normal latencies, around a level that changes every second and is correlated with the one before.
 type driftingStore struct {
@@ -76,6 +88,9 @@ type driftingStore struct {
 	second time.Duration
 	level  float64
 	delay  float64 // the machine's factor in this second
+
+	added    time.Duration // by the machine, to all requests
+	requests int64
 }
 
 func drawStore(number int, on machine) *driftingStore {
@@ -112,6 +127,8 @@ func (s *driftingStore) draw(now time.Duration) (took time.Duration, refused boo
 		s.level = s.level/2 + math.Sqrt(.75)*s.drift*s.rng.NormFloat64()
 	}
 	took = time.Duration(float64(s.median) * s.delay * math.Exp(s.level+s.spread*s.rng.NormFloat64()))
+	s.added += time.Duration(float64(took) * (1 - 1/s.delay))
+	s.requests++
 	switch {
 	case now >= s.outage.from && now < s.outage.to:
 		took = time.Hour
@@ -238,8 +255,13 @@ func TestSlowMachinesCauseNoFailures(t *testing.T) {
 			s := gateScenario(t, number, "workload: puts, rate: 60/s", "")
 			s.Claims = []scenarios.Claim{{Expr: fmt.Sprintf("p50 < %fs", store.quantile(0))}}
 			h := record(t, s, store.start)
-			if claim := summarize(t, s, h, on.measured).Claims[0]; claim.Verdict == claims.Missed {
-				t.Errorf("%s, seed %d: %s is missed at %s", on.name, s.Seed, claim.Expr, claim.ShowValue())
+			length := int64(s.Load.Duration.Seconds())
+			measured := beside(delay.Interval{Others: seconds(on.measured.OtherCPU), Waited: store.added / time.Duration(length), Wakeups: 10 * store.requests / length})
+			older := summary.Fidelity{Cores: 4, AllCPU: 1.5 + on.measured.OtherCPU, OtherCPU: on.measured.OtherCPU} // it has no waits
+			for _, machine := range []summary.Fidelity{measured, older} {
+				if claim := summarize(t, s, h, machine).Claims[0]; claim.Verdict == claims.Missed {
+					t.Errorf("%s, seed %d: %s is missed at %s", on.name, s.Seed, claim.Expr, claim.ShowValue())
+				}
 			}
 		}
 	}

@@ -44,6 +44,14 @@ func (r realRun) summarize(t *testing.T, exprs ...string) *summary.Summary {
 // series has the runs of one store by variant, in chronological order. Runs with the same index form a round.
 type series map[string][]realRun
 
+// suffix keeps the gates on runs with faults apart from the others.
+func (s series) suffix() string {
+	if len(s["base"][0].Faults) > 0 {
+		return ", with a kill"
+	}
+	return ""
+}
+
 func readSeries(t *testing.T, half string) map[string]series {
 	stores := map[string]series{}
 	for _, run := range readDigests(t, half) {
@@ -131,8 +139,13 @@ func (s series) scoreClaims(t *testing.T, exits tally) {
 	for store, allowed := range map[string]float64{unchanged: 2, twiceAsBad: .5} {
 		runs := s.ofStore(store)
 		var exprs []string
-		for _, metric := range []string{"p50", "p99", "mean"} {
-			exprs = append(exprs, fmt.Sprintf("%s < %fs", metric, allowed*usualValue(runs, "all."+metric)))
+		times := []string{"all.p50", "all.p99", "all.mean"}
+		if len(runs[0].Faults) > 0 {
+			times = []string{"recovery.max"}
+			exprs = append(exprs, fmt.Sprintf("error_rate < %f%%", 100*allowed*usualValue(runs, "all.error_rate")))
+		}
+		for _, metric := range times {
+			exprs = append(exprs, fmt.Sprintf("%s < %fs", metric, allowed*usualValue(runs, metric)))
 		}
 		if !runs[0].Meta.Open {
 			exprs = append(exprs, fmt.Sprintf("rate >= %f/s", usualValue(runs, "all.rate")/allowed))
@@ -140,7 +153,7 @@ func (s series) scoreClaims(t *testing.T, exits tally) {
 		for _, r := range runs {
 			for _, c := range r.summarize(t, exprs...).Claims {
 				exit, _ := summary.Exit(summary.Findings{Safety: checker.Pass, Claims: []claims.Verdict{c.Verdict}})
-				exits.add(r.machine(), "limit on the "+c.Metric.Name, store, exit)
+				exits.add(r.machine(), "limit on the "+c.Metric.Name+s.suffix(), store, exit)
 			}
 		}
 	}
@@ -195,7 +208,7 @@ func (s series) scoreBaselines(exits tally, baselines [][]compare.Run) {
 				for _, baseline := range baselines {
 					if baseline[0].Document.Run != runs[0].Document.Run {
 						c := compare.Compare(baseline, runs, compare.UsualTolerance)
-						exits.add(machine, "comparison with an idle baseline", store, c.Exit)
+						exits.add(machine, "comparison with an idle baseline"+s.suffix(), store, c.Exit)
 					}
 				}
 			}
@@ -212,7 +225,7 @@ func (s series) scoreInterleaved(exits tally) {
 			rounds := s.rounds(machine)
 			for first := 0; first+compare.LeastRuns <= len(rounds); first += compare.LeastRuns {
 				exit := s.interleave(sides.base, sides.other, slices.Concat(rounds[first:], rounds[:first]))
-				exits.add(machine, "interleaved comparison", sides.store, exit)
+				exits.add(machine, "interleaved comparison"+s.suffix(), sides.store, exit)
 			}
 		}
 	}

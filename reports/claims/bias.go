@@ -1,7 +1,6 @@
 package claims
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -39,9 +38,10 @@ func (j *Judged) doubtBiases(whole Facts) {
 			largest, named = size, b
 		}
 	}
-	if sum > 0 {
-		distance := j.best(f) - j.Value
-		j.doubt(named.cause, bounds.Exactly(j.Value+math.Copysign(min(sum, math.Abs(distance)), distance)), named.why)
+	distance := j.best(f) - j.Value
+	unbiased := j.Value + math.Copysign(min(sum, math.Abs(distance)), distance)
+	if sum > 0 && (j.Unit != Rate || unbiased > j.evidence().Measured.Lo) { // a rate that is measured by its plan may be above its value
+		j.doubt(named.cause, bounds.Exactly(unbiased), named.why)
 	}
 }
 
@@ -49,8 +49,11 @@ func (j *Judged) doubtBiases(whole Facts) {
 func (j *Judged) ownBiases(f Facts) []bias {
 	biases := []bias{{j.withoutErrors(f.OwnErrors, f.Recording), bounds.Whitewater, ownConnections}}
 	if late := j.lateness(f); late > 0 {
-		why := cmp.Or(f.Late, "Whitewater sent requests "+ShowDuration(late)+" late")
-		biases = append(biases, bias{j.Value - float64(late), bounds.Scope, untrustworthy + why})
+		why := "Whitewater's own lateness may have added " + ShowDuration(late)
+		if f.Late != "" {
+			why = untrustworthy + f.Late
+		}
+		biases = append(biases, bias{j.Value - float64(late), bounds.Scope, why})
 	}
 	if f.Overworked != "" && j.Unit == Rate {
 		biases = append(biases, bias{j.best(f), bounds.Whitewater, f.Overworked})
@@ -79,7 +82,11 @@ func (j *Judged) lateness(f Facts) time.Duration {
 		statistic = (*latency.Histogram).Mean
 	}
 	sent := f.Recording.Latency(j.Op, j.Phase, latency.Send)
-	return min(statistic(slips), statistic(j.histogram(f))-statistic(sent))
+	late := min(statistic(slips), statistic(j.histogram(f))-statistic(sent))
+	if f.LongestPause.Seconds() >= (1-j.quantile())*f.Recording.Length.Seconds() { // enough operations may have met that pause
+		return max(late, f.LongestPause)
+	}
+	return late
 }
 
 // withoutErrors returns what the figure would have been if some of its failed operations had succeeded.

@@ -12,6 +12,9 @@ import (
 
 // This file says how much of a figure comes from having too few clients.
 
+// decisiveSilence leaves a store clearly more than a second's worth of operations behind any rate.
+const decisiveSilence = 1500 * time.Millisecond
+
 // doubtClients allows for operations that waited for a free client.
 func (j *Judged) doubtClients(f Facts) (biases []bias) {
 	r, op, phase := f.Recording, j.Op, j.Phase
@@ -35,6 +38,7 @@ func (j *Judged) doubtClients(f Facts) (biases []bias) {
 		without = max(0, j.Lo-2*float64(r.Latency(latency.All, latency.All, latency.Send).Max()))
 	case j.Unit == Duration:
 		without = min(j.Value, float64(max(j.withoutWaits(r), j.leastBySilence(f))))
+	case j.Metric.Name == "sustained" && j.provenSilence(f) >= decisiveSilence:
 	case j.Unit == Rate:
 		without += ours * (j.best(f) - j.Value)
 	case j.Unit == Ratio:
@@ -115,18 +119,26 @@ func (j *Judged) withoutWaits(r *latency.Recording) time.Duration {
 	return sent.Quantile(1 - beyond/float64(sent.Count()))
 }
 
-// leastBySilence returns the least that the claim's percentile is because of the longest time without a response, however many clients
-// there had been. A fault may have kept clients stuck after the store was back, so the end of that time then doesn't count.
+// leastBySilence returns the least that the claim's percentile is because of the longest time without a response.
 func (j *Judged) leastBySilence(f Facts) time.Duration {
-	if f.Unavailable == nil || j.Metric.Quantile == 0 || j.Partial() || heldUpShare(f.Recording, j.Op, j.Phase) > 0 {
+	if j.Metric.Quantile == 0 {
 		return 0
 	}
+	return j.provenSilence(f) - time.Duration((1-j.Metric.Quantile)*float64(f.Recording.Span(j.Phase)))
+}
+
+// provenSilence returns for how long the claim's operations would have got no response, however many clients there had been. A fault may have
+// kept clients stuck after the store was back, so the end of that time then doesn't count.
+func (j *Judged) provenSilence(f Facts) time.Duration {
 	r := f.Recording
+	if f.Unavailable == nil || !f.ManyClients || j.Partial() || heldUpShare(r, j.Op, j.Phase) > 0 {
+		return 0
+	}
 	silence, _ := f.Unavailable(j.Phase)
 	if j.coversFault(r) {
 		silence -= r.Latency(latency.All, latency.All, latency.Send).Max()
 	}
-	return silence - time.Duration((1-j.Metric.Quantile)*float64(r.Span(j.Phase)))
+	return silence
 }
 
 // doubtOmission allows for coordinated omission: while a fault stalls the clients of a closed loop, they don't send the requests that would

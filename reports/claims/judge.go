@@ -95,6 +95,8 @@ type Facts struct {
 	FewClients, Overworked string
 	// Congested says that the store was stalled or at its capacity while operations waited for a client, so more clients wouldn't have helped.
 	Congested bool
+	// ManyClients says that they were too many to all have drawn slow requests by chance.
+	ManyClients bool
 	// OwnErrors counts the operations that failed because the load had used up a member's connections.
 	OwnErrors int64
 	// Withheld says why the store didn't get the planned load, or why errors may not be its own. No figure then describes it.
@@ -140,7 +142,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		c.Metric.measurer()(&j, f)
 	}
 	j.observeOutage(f)
-	if !math.IsNaN(j.Value) {
+	if !math.IsNaN(j.Value) && !j.Metric.OfChecks {
 		j.doubtBiases(whole)
 		j.doubtRatio(whole)
 		j.doubtOmission(f)

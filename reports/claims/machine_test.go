@@ -38,6 +38,10 @@ func puts(took func(due time.Duration) time.Duration) *latency.Recording {
 }
 
 func putsTimingOut(timeout time.Duration, took func(due time.Duration) time.Duration) *latency.Recording {
+	return latency.Measure(historyOfPuts(timeout, took))
+}
+
+func historyOfPuts(timeout time.Duration, took func(due time.Duration) time.Duration) *history.History {
 	h := &history.History{Meta: history.Meta{Open: true, LoadStart: time.Second, LoadEnd: 31 * time.Second}}
 	for due := h.Meta.LoadStart; due < h.Meta.LoadEnd; due += 10 * millisecond {
 		op := history.Op{ID: len(h.Ops), Process: history.Process(len(h.Ops)), Request: history.Request{Kind: history.Put}, Due: due, Call: due}
@@ -47,7 +51,7 @@ func putsTimingOut(timeout time.Duration, took func(due time.Duration) time.Dura
 		}
 		h.Ops = append(h.Ops, op)
 	}
-	return latency.Measure(h)
+	return h
 }
 
 // stallingUntil returns latencies of 5 ms, except that nothing is served from 10 s on for a while.
@@ -88,6 +92,8 @@ func TestTheMachineOnlyExcusesItsOwnDelay(t *testing.T) {
 	})}
 	quickErrors := claims.Facts{Recording: putsTimingOut(millisecond, func(time.Duration) time.Duration { return time.Hour })}
 	slowWakeups := eachSecond(0, 31, delay.Interval{Others: 2 * time.Second, Waited: 3 * time.Second, Wakeups: 10_000})
+	paused := eachSecond(10, 12, delay.Interval{Late: time.Second, LongestLate: 2 * time.Second})
+	jitter := eachSecond(0, 31, delay.Interval{Late: 20 * millisecond, LongestLate: 5 * millisecond})
 	hiccups := eachSecond(0, 31, delay.Interval{Disk: 2 * millisecond, LongestSync: millisecond})
 	for name, test := range map[string]struct {
 		facts  claims.Facts
@@ -115,6 +121,9 @@ func TestTheMachineOnlyExcusesItsOwnDelay(t *testing.T) {
 		"a store that waits for itself":      {steady, ownWaits, "p50 < 25ms", ""},
 		"a slow store beside a disk stall":   {steady, diskStalled(10, 12), "p99 < 25ms", ""},
 		"a stall that the disk has caused":   {stall, diskStalled(10, 12), "max < 25ms", "its disk stalled for 2"},
+		"a pause of Whitewater":              {stall, paused, "max < 25ms", "Whitewater got no CPU time for 2"},
+		"a second stall without a pause":     {twoStalls, paused, "max < 25ms", ""},
+		"a stall beside short pauses":        {stall, jitter, "max < 1s", ""},
 		"a stall at another time":            {stall, diskStalled(20, 22), "max < 25ms", ""},
 		"a stall by the store's own writes":  {stall, ownWrites, "max < 25ms", ""},
 		"a shortfall during a disk stall":    {stall, diskStalled(10, 12), "sustained >= 100/s", "its disk stalled"},
@@ -142,11 +151,12 @@ func TestALateGeneratorOnlyExcusesItsOwnDelay(t *testing.T) {
 		{"p99 < 25ms", 10100 * time.Microsecond, claims.Missed}, {"p99 < 25ms", 40 * millisecond, claims.Inconclusive},
 		{"failover.max < 2s", 20 * millisecond, claims.Missed}, {"failover.max < 2s", 3 * time.Second, claims.Inconclusive},
 	} {
-		facts := claims.Facts{
-			Recording: puts(func(time.Duration) time.Duration { return 50 * millisecond }),
-			Failovers: []claims.Recovery{{Fault: "kill n1", FirstOK: 4 * time.Second}}, Late: "sent late",
+		h := historyOfPuts(time.Minute, func(time.Duration) time.Duration { return max(50*millisecond, test.late) })
+		h.Meta.MostClients = 1000
+		for i := range h.Ops {
+			h.Ops[i].Call += test.late
 		}
-		facts.Recording.Slips.Record(test.late)
+		facts := claims.Facts{Recording: latency.Measure(h), Failovers: []claims.Recovery{{Fault: "kill n1", FirstOK: 4 * time.Second}}}
 		if j := judge(t, test.expr, facts); j.Verdict != test.want || j.Busy {
 			t.Errorf("%s with requests that leave %v late: %s, %s", test.expr, test.late, j.Verdict, j.Why)
 		}

@@ -85,7 +85,7 @@ func (j *Judged) doubtScope(whole Facts) {
 // doubtCheckpoints allows for the time in which a storm has stopped the load. The store may have served everything then, or nothing.
 func (j *Judged) doubtCheckpoints(r *latency.Recording) {
 	stopped := r.Stopped(j.Phase)
-	if stopped == 0 || j.Metric.OfChecks {
+	if stopped == 0 {
 		return
 	}
 	where := bounds.Unlimited

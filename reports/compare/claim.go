@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -21,14 +22,24 @@ type Judged struct {
 	Why      string // of one that is inconclusive, or missed because of errors
 }
 
+const wideInterval = "the confidence interval includes the threshold: more runs would narrow it"
+
 // Judge judges claims on the difference: met if the whole interval of the change is on the right side, missed if the
 // whole of it is on the wrong one. They then decide the comparison, in place of its tolerance; a violation that was not
 // there before still does. No claim is met by a build that fails more requests, unless one of them sets a limit for that.
 func (c *Comparison) Judge(all []claims.Claim) {
 	for _, claim := range all {
-		j := c.judge(claim)
-		if j.Verdict == claims.Met && !limitsErrors(all, claim) {
-			c.accountForErrors(&j)
+		j, doubt := c.measure(claim)
+		e := bounds.Evidence{Value: j.Change, Measured: bounds.Source{Range: bounds.Between(j.Lo, j.Hi), Why: wideInterval}}
+		if doubt != "" {
+			e.Doubts = []bounds.Source{{Range: bounds.Unlimited, Why: doubt}}
+		} else if j.Holds(j.Lo) && j.Holds(j.Hi) && !limitsErrors(all, claim) {
+			e.Doubts, e.Proofs = c.evidenceOfErrors(claim)
+		}
+		verdict, reason := e.Decide(j.Holds, j.Limit)
+		j.Verdict = claims.Verdict(verdict)
+		if reason != nil {
+			j.Why = reason.Why
 		}
 		c.Claims = append(c.Claims, j)
 		c.explainRow(j)
@@ -51,54 +62,46 @@ func (c *Comparison) explainRow(j Judged) {
 	c.Warnings = append(c.Warnings, fmt.Sprintf("%s has other figures than the row %s: %s", j.Expr, c.Rows[at].Metric, why))
 }
 
-func (c *Comparison) judge(claim claims.Claim) Judged {
+// measure returns the change that a claim is about, without a verdict, and why its interval can't be relied on, or "".
+func (c *Comparison) measure(claim claims.Claim) (j Judged, doubt string) {
+	j = Judged{Claim: claim, From: math.NaN(), To: math.NaN(), Change: math.NaN(), Lo: math.NaN(), Hi: math.NaN()}
 	if claim.Metric.Counted {
-		return c.judgeWork(claim)
+		doubt = c.measureWork(&j)
+		return j, doubt
 	}
-	j := Judged{Claim: claim, From: math.NaN(), To: math.NaN(), Change: math.NaN(), Lo: math.NaN(), Hi: math.NaN()}
 	m := claimedMetric(claim)
 	base, other, paired := m.samples(c.Base, c.New)
-	switch {
-	case len(base) == 0 || len(other) == 0:
-		j.Why = "it was not measured on both sides"
+	if len(base) == 0 || len(other) == 0 {
 		if slices.ContainsFunc(slices.Concat(c.Base, c.New), hasFewerMetrics) && !c.Counted() {
-			j.Why += "; runs and baselines of older releases have fewer metrics, and after faults only the latencies of {quiet}"
+			return j, notOnBothSides + "; runs and baselines of older releases have fewer metrics, and after faults only the latencies of {quiet}"
 		}
-		return j
-	case min(len(base), len(other)) < LeastRuns:
-		j.Why = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(base), len(other))
+		return j, notOnBothSides
 	}
-	j.From, j.To = median(base), median(other)
 	e := estimateChange(base, other, paired)
-	j.Change, j.Lo, j.Hi = e.change, e.lo, e.hi
-	if j.Why != "" {
-		return j
+	j.From, j.To, j.Change, j.Lo, j.Hi = median(base), median(other), e.change, e.lo, e.hi
+	missed := !j.Holds(j.Lo)
+	switch {
+	case min(len(base), len(other)) < LeastRuns:
+		return j, tooFewRuns(len(base), len(other))
+	case c.censored(m, j.Holds(j.Lo) == j.Holds(math.Inf(1))):
+		return j, "many runs only have lower bounds for it"
+	case j.Holds(j.Lo) != j.Holds(j.Hi) || !m.dependsOnMachine(missed):
+		return j, ""
 	}
-	switch low, high := j.Holds(j.Lo), j.Holds(j.Hi); {
-	case c.censored(m, low == j.Holds(math.Inf(1))):
-		j.Why = "many runs only have lower bounds for it"
-	case low && high:
-		j.Verdict = claims.Met
-	case !low && !high:
-		j.Verdict = claims.Missed
-	default:
-		j.Why = "the confidence interval includes the threshold: more runs would narrow it"
-	}
-	missed := j.Verdict == claims.Missed
-	if j.Verdict == claims.Inconclusive || !m.dependsOnMachine(missed) {
-		return j
-	}
-	if j.Why = c.doubt(missed, j.Change, func(base, other []Run) bool {
+	return j, c.doubt(missed, j.Change, func(base, other []Run) bool {
 		before, after, paired := m.samples(base, other)
 		if len(before) == 0 || len(after) == 0 {
 			return false
 		}
 		e := estimateChange(before, after, paired)
 		return j.Holds(e.lo) != missed && j.Holds(e.hi) != missed
-	}); j.Why != "" {
-		j.Verdict = claims.Inconclusive
-	}
-	return j
+	})
+}
+
+const notOnBothSides = "it was not measured on both sides"
+
+func tooFewRuns(base, other int) string {
+	return fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, base, other)
 }
 
 // Histogram is all that a run's log has of an operation in a phase, from due time; either may be "all".

@@ -3,9 +3,11 @@ package compare
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -21,21 +23,23 @@ func limitsErrors(all []claims.Claim, of claims.Claim) bool {
 	})
 }
 
-// accountForErrors takes back a claim that is met if the new runs fail more requests, or may do so.
-func (c *Comparison) accountForErrors(j *Judged) {
+// evidenceOfErrors returns what follows for a claim if the new runs fail more requests, or may do so. The figure then leaves out those that
+// would have been the worst.
+func (c *Comparison) evidenceOfErrors(claim claims.Claim) (doubts, proofs []bounds.Source) {
 	at := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Metric == errorRate })
-	if at < 0 {
-		return
+	if at < 0 || c.Rows[at].Verdict != "worse" && c.Rows[at].Verdict != "undecided" {
+		return nil, nil
 	}
-	r := c.Rows[at]
+	r, worst := c.Rows[at], math.Inf(1)
+	if claim.Holds(worst) {
+		worst = -worst
+	}
 	change := fmt.Sprintf("from %s to %s", r.Show(r.From), r.Show(r.To))
-	switch r.Verdict {
-	case "worse":
-		j.Verdict, j.Why = claims.Missed, "the error rate rose "+change
-	case "undecided":
-		j.Verdict = claims.Inconclusive
-		j.Why = fmt.Sprintf("the error rate may have risen (%s): %s", change, cmp.Or(r.doubt, "more runs would decide that"))
+	if r.Verdict == "worse" {
+		proofs = []bounds.Source{{Range: bounds.Exactly(worst), Why: "the error rate rose " + change}}
 	}
+	why := fmt.Sprintf("the error rate may have risen (%s): %s", change, cmp.Or(r.doubt, "more runs would decide that"))
+	return []bounds.Source{{Range: bounds.Exactly(worst), Why: why}}, proofs
 }
 
 // compareErrorsOfWork adds the error rate to a comparison of counted work, if it may be worse.

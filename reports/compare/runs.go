@@ -200,7 +200,7 @@ func timeWarnings(base, other []Run) (all []string) {
 			all = append(all, fmt.Sprintf("run %s is on both sides", run.Document.Run))
 		}
 	}
-	all = append(all, bounds(append(slices.Clone(base), other...))...)
+	all = append(all, lowerBounds(append(slices.Clone(base), other...))...)
 	if slices.ContainsFunc(base, hadOwnQueues) != slices.ContainsFunc(other, hadOwnQueues) {
 		all = append(all, "one side was measured by an older release, whose open loop could report latencies that were too high; measure it again")
 	}
@@ -258,9 +258,9 @@ func hadOwnQueues(r Run) bool {
 	return r.Document.Loop == "open" && (r.Document.Load == nil || r.Document.Load.MostClients == 0)
 }
 
-// bounds say which figures are not what they seem: lower bounds, or of another program that left out what was never
+// lowerBounds say which figures are not what they seem: lower bounds, or of another program that left out what was never
 // answered.
-func bounds(runs []Run) (all []string) {
+func lowerBounds(runs []Run) (all []string) {
 	atLeast, old := map[string]int{}, 0
 	for _, r := range runs {
 		counted := len(r.Document.Latency) == 0

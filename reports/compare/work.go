@@ -133,28 +133,23 @@ func shareOf(change, of float64) float64 {
 	return change / of
 }
 
-func (c *Comparison) judgeWork(claim claims.Claim) Judged {
-	m, _ := work.Find(claim.Metric.Name) // the parser has found it
+// measureWork is measure for counted work.
+func (c *Comparison) measureWork(j *Judged) (doubt string) {
+	m, _ := work.Find(j.Metric.Name) // the parser has found it
 	r, measured := c.workRow(m)
 	if !measured {
-		nothing := math.NaN()
-		return Judged{Claim: claim, From: nothing, To: nothing, Change: nothing, Lo: nothing, Hi: nothing, Why: "it was not measured on both sides"}
+		return notOnBothSides
 	}
-	j := Judged{Claim: claim, From: r.From, To: r.To, Change: r.Change, Lo: r.Lo, Hi: r.Hi}
-	switch low, high := j.Holds(j.Lo), j.Holds(j.Hi); {
+	j.From, j.To, j.Change, j.Lo, j.Hi = r.From, r.To, r.Change, r.Lo, r.Hi
+	switch {
 	case r.Verdict == "too few runs":
-		j.Why = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(r.Base), len(r.New))
-	case low && high:
-		j.Verdict = claims.Met
-	case low || high:
-		j.Why = "the confidence interval includes the threshold: more runs would narrow it"
-	case c.releases != "":
-		j.Why = c.releases
-	default:
-		j.Verdict = claims.Missed
+		return tooFewRuns(len(r.Base), len(r.New))
+	case j.Holds(j.Lo) || j.Holds(j.Hi):
+		return ""
+	case c.releases == "":
 		c.explain(r)
 	}
-	return j
+	return c.releases
 }
 
 // otherReleases says which releases of Go have built the sides, or returns "" if that is the same one.

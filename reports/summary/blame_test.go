@@ -20,7 +20,9 @@ func TestBusyMachine(t *testing.T) {
 	tier.Slow(t, "it summarizes long runs many times")
 	open := example.Run(example.Options{Seed: 1, Length: 30 * time.Second})
 	closed := example.Run(example.Options{Seed: 1, Length: 30 * time.Second, Closed: true})
-	busy := summary.Fidelity{Cores: 2, AllCPU: 1.9, OtherCPU: 1, OtherCPUPeak: 1.2}
+	waits := delay.Interval{To: time.Minute, Own: 54 * time.Second, Others: 72 * time.Second, Waited: time.Minute, Wakeups: 600_000}
+	busy := summary.Fidelity{Cores: 2, Delays: &delay.Record{Cores: 2, Intervals: []delay.Interval{waits}}}
+	idleNeighbors := summary.Fidelity{Cores: 2, AllCPU: 2, OtherCPU: 1.9, Delays: &delay.Record{Cores: 2}}
 	stalled := summary.Fidelity{Cores: 2, Delays: &delay.Record{Cores: 2, Intervals: []delay.Interval{{To: time.Minute, Disk: time.Minute}}}}
 	for _, test := range []struct {
 		h       *history.History
@@ -30,8 +32,9 @@ func TestBusyMachine(t *testing.T) {
 	}{
 		{open, "read.p99 < 10us", summary.Fidelity{Cores: 2, AllCPU: 1.9, OtherCPU: .1}, "CLAIM MISSED"},
 		{open, "read.p99 < 10us", summary.Fidelity{Cores: 64, AllCPU: 12, OtherCPU: 10, OtherCPUPeak: 11}, "CLAIM MISSED"},
+		{open, "read.p99 < 10us", idleNeighbors, "CLAIM MISSED"},
 		{open, "read.p99 < 10us", busy, "UNKNOWN claim inconclusive: read.p99 < 10us, the machine was busy: other programs used 1.2 cores"},
-		{open, "read.max < 10us", summary.Fidelity{Cores: 2, AllCPU: .5, OtherCPU: .1, OtherCPUPeak: 1.5}, "UNKNOWN"},
+		{open, "read.max < 10us", summary.Fidelity{Cores: 2, AllCPU: .5, OtherCPU: .1, OtherCPUPeak: 1.5}, "UNKNOWN"}, // of an older release
 		{open, "read.p99 < 1s", busy, "PASS"},
 		{open, "read.rate > 1000000/s", busy, "CLAIM MISSED"},   // that much wasn't offered
 		{closed, "read.rate > 1000000/s", busy, "CLAIM MISSED"}, // the machine can't explain a factor of 76

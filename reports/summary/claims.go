@@ -10,6 +10,9 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
+// manyClients is the least number for claims.Facts.ManyClients.
+const manyClients = 16
+
 // judgeClaims measures all metrics, and judges the claims about them.
 func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	h := t.stream.Outline
@@ -19,6 +22,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
 		OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h),
 		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes, Congested: s.congested(), Crowded: s.crowded(),
+		ManyClients: h.Meta.ClientsCapped || h.Meta.Clients+h.Meta.AddedClients >= manyClients,
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)

@@ -50,10 +50,11 @@ func stalledShare(d delay.Delay) float64 { return d.Share(d.Stalled - d.Late) }
 // crowded returns claims.Facts.Crowded. Only runs of older releases have other programs' CPU time without the waits.
 func (s *Summary) crowded() string {
 	f := s.Fidelity
-	if f.Delays != nil || max(f.OtherCPU, f.OtherCPUPeak) <= waitLimit*float64(f.Cores) {
+	own, others, cores := f.AllCPU-f.OtherCPU, max(f.OtherCPU, f.OtherCPUPeak), float64(f.Cores)
+	if f.Delays != nil || others <= waitLimit*cores || own+others <= shareLimit*cores {
 		return ""
 	}
-	return fmt.Sprintf("other programs used %.1f cores, and the run's waits for them weren't measured", max(f.OtherCPU, f.OtherCPUPeak))
+	return fmt.Sprintf("other programs used %.1f cores, and the run's waits for them weren't measured", others)
 }
 
 // Busy says how the machine has delayed the load, if that is enough to show in its figures or to decide a claim; otherwise "".

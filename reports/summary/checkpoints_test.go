@@ -1,0 +1,45 @@
+package summary_test
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// A store serves 100 puts a second for 20 s, except that a checkpoint stops the load from 5 s to 9 s.
+func TestACheckpointCountsForNobody(t *testing.T) {
+	const from, to = 6 * time.Second, 10 * time.Second
+	h := &history.History{Meta: history.Meta{Open: true, LoadStart: time.Second, LoadEnd: 21 * time.Second}}
+	h.Faults = []history.Fault{{Name: "checkpoint", Storm: true, TookEffect: true, Start: from, Active: from, Heal: to, End: to}}
+	for due := h.Meta.LoadStart; due < h.Meta.LoadEnd; due += 10 * time.Millisecond {
+		if due < from || due >= to {
+			h.Ops = append(h.Ops, history.Op{
+				ID: len(h.Ops), Request: history.Request{Kind: history.Put}, Result: history.Result{Outcome: history.OK},
+				Due: due, Call: due, Return: due + time.Millisecond,
+			})
+		}
+	}
+	for expr, want := range map[string]claims.Verdict{
+		"availability >= 75%":      claims.Met,
+		"availability >= 85%":      claims.Inconclusive,
+		"unavailable.max < 5ms":    claims.Missed,
+		"unavailable.max < 1s":     claims.Inconclusive,
+		"write_gap.max < 5s":       claims.Met,
+		"sustained >= 50/s":        claims.Inconclusive,
+		"p99 < 1s":                 claims.Inconclusive,
+		"write.max{10s..20s} < 1s": claims.Met,
+	} {
+		s := summary.Summarise(h, nil, summary.Options{Claims: claim(t, expr)})
+		if c := s.Claims[0]; c.Verdict != want {
+			t.Errorf("%s is %s at %s, want %s: %s", expr, c.Verdict, c.ShowValue(), want, c.Why)
+		}
+	}
+	s := summary.Summarise(h, nil, summary.Options{})
+	if gap := summary.FiguresOf(s).Metrics["unavailable.max"]; gap > .011 || math.Abs(s.Throughput()-100) > .1 || math.Abs(s.Latency.Offered-100) > .1 {
+		t.Errorf("a gap of %g s, and %g of %g operations per second", gap, s.Throughput(), s.Latency.Offered)
+	}
+}
