@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"unsafe"
@@ -125,5 +126,15 @@ func TestATreeStartsIfPtraceIsFatal(t *testing.T) {
 	startServer(t, "a shell")
 	if !ptraceKills.Load() {
 		t.Error("the next start would call ptrace again")
+	}
+}
+
+func TestUsageCountsTheServerForItsStartScript(t *testing.T) {
+	for way := range startScripts {
+		p, server := startServer(t, way)
+		pid, _, _ := parse(server)
+		if usage, _ := ReadUsage(); !usage.below(pid, p.PID()) || !slices.Contains(usage.Descendants(os.Getpid()), pid) {
+			t.Errorf("a server that is started by %s counts as another program", way)
+		}
 	}
 }

@@ -9,15 +9,15 @@ import (
 func TestOthers(t *testing.T) {
 	const s, self = time.Second, 10
 	before := Usage{Busy: 100 * s, processes: map[int]process{
-		1: {0, s}, 2: {0, 0}, 3: {2, s}, self: {1, 5 * s}, 11: {self, s}, 12: {11, 20 * s}, 20: {1, 50 * s}}}
+		1: {parent: 0, cpu: s}, 2: {parent: 0, cpu: 0}, 3: {parent: 2, cpu: s}, self: {parent: 1, cpu: 5 * s}, 11: {parent: self, cpu: s}, 12: {parent: 11, cpu: 20 * s}, 20: {parent: 1, cpu: 50 * s}}}
 	for name, test := range map[string]struct {
 		now  map[int]process
 		want time.Duration
 	}{
-		"all go on":                   {map[int]process{self: {1, 6 * s}, 11: {self, s}, 12: {11, 22 * s}}, 6 * s},
-		"a child was waited for":      {map[int]process{self: {1, 6 * s}, 11: {self, 23 * s}}, 6 * s},
-		"a new child":                 {map[int]process{self: {1, 6 * s}, 11: {self, s}, 12: {11, 22 * s}, 13: {self, 4 * s}}, 2 * s},
-		"killed along with its child": {map[int]process{self: {1, 9 * s}}, 6 * s},
+		"all go on":                   {map[int]process{self: {parent: 1, cpu: 6 * s}, 11: {parent: self, cpu: s}, 12: {parent: 11, cpu: 22 * s}}, 6 * s},
+		"a child was waited for":      {map[int]process{self: {parent: 1, cpu: 6 * s}, 11: {parent: self, cpu: 23 * s}}, 6 * s},
+		"a new child":                 {map[int]process{self: {parent: 1, cpu: 6 * s}, 11: {parent: self, cpu: s}, 12: {parent: 11, cpu: 22 * s}, 13: {parent: self, cpu: 4 * s}}, 2 * s},
+		"killed along with its child": {map[int]process{self: {parent: 1, cpu: 9 * s}}, 6 * s},
 	} {
 		test.now[1], test.now[2], test.now[3], test.now[20] = process{0, s}, process{0, 0}, process{2, 2 * s}, process{1, 56 * s}
 		if got := (Usage{Busy: 110 * s, processes: test.now}).Others(before, self); got != test.want {
