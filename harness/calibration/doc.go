@@ -9,5 +9,5 @@
 // Gates must also decide: a store that is twice as bad as a limit or a baseline has to fail, and an unchanged one has to pass.
 //
 // Recorded runs of real stores are made worse step by step, and their verdicts must never get better. Recorded benchmarks show how
-// often gates decide rightly on a real machine.
+// often gates decide rightly on a real machine. Pairs of real runs show that only the store's own doing decides a claim.
 package calibration

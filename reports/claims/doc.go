@@ -1,6 +1,5 @@
-// Package claims judges statements about a cluster, such as "read.p99{quiet} < 25ms", against what was measured. A claim is met,
-// missed, or inconclusive: it is met only if the whole confidence interval is on its right side, and no data never
-// passes.
+// Package claims judges statements about a cluster, such as "read.p99{quiet} < 25ms", against what was measured. A claim is met if the
+// whole range in which the true figure lies holds, missed if none of it does, and otherwise inconclusive. No data never passes.
 //
 // docs/reference/metrics.md has the rules.
 //
