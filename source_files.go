@@ -160,6 +160,7 @@ import "embed"
 //go:embed reports/compare/*[^t].go reports/compare/doubt.go reports/compare/junit.go reports/compare/text.go
 //go:embed reports/html/*[^t].go reports/html/asset.go reports/html/assets
 //go:embed reports/html/chinese/*.txt reports/html/chinese/*[^t].go
+//go:embed reports/internal/bounds/*[^t].go
 //go:embed reports/internal/junit/junit.go
 //go:embed reports/internal/pick/*[^t].go
 //go:embed reports/latency/*[^t].go reports/latency/part.go
