@@ -19,7 +19,7 @@ func TestOthers(t *testing.T) {
 		"a new child":                 {map[int]process{self: {parent: 1, cpu: 6 * s}, 11: {parent: self, cpu: s}, 12: {parent: 11, cpu: 22 * s}, 13: {parent: self, cpu: 4 * s}}, 2 * s},
 		"killed along with its child": {map[int]process{self: {parent: 1, cpu: 9 * s}}, 6 * s},
 	} {
-		test.now[1], test.now[2], test.now[3], test.now[20] = process{0, s}, process{0, 0}, process{2, 2 * s}, process{1, 56 * s}
+		test.now[1], test.now[2], test.now[3], test.now[20] = process{parent: 0, cpu: s}, process{parent: 0, cpu: 0}, process{parent: 2, cpu: 2 * s}, process{parent: 1, cpu: 56 * s}
 		if got := (Usage{Busy: 110 * s, processes: test.now}).Others(before, self); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)
 		}
