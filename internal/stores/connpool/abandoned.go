@@ -33,21 +33,25 @@ func (s *Slot) Abandon(awaitResponse func()) {
 	})
 }
 
-// replaceAbandoned frees a slot now and then if all of them are abandoned, in case their connections lead nowhere.
-func (m *member) replaceAbandoned() {
+// replaceAbandoned frees a slot now and then if all that a request may have are abandoned, in case their connections lead nowhere.
+func (m *member) replaceAbandoned(allowed int) {
 	const every = 3 * time.Second
-	if m.limit > 0 && len(m.abandoned) >= m.limit && time.Since(m.replacedAt) >= every {
+	if allowed > 0 && len(m.abandoned) >= allowed && time.Since(m.replacedAt) >= every {
 		m.replacedAt = time.Now()
-		for len(m.abandoned) >= m.limit {
+		for len(m.abandoned) >= allowed {
 			m.closeAbandoned(0)
 		}
 	}
 }
 
-// dropOvertaken frees an abandoned slot for a waiting request, if the member has responded to a request that was sent after the timeout.
+// dropOvertaken frees an abandoned slot for a waiting request, if the member has responded to a request of the same kind that was sent
+// after the timeout.
 func (m *member) dropOvertaken(answered *Slot) {
-	if len(m.waiters) > 0 && len(m.abandoned) > 0 && m.abandoned[0].changed < answered.changed {
-		m.closeAbandoned(0)
+	if len(m.waiters) == 0 {
+		return
+	}
+	if i := slices.IndexFunc(m.abandoned, func(s *Slot) bool { return s.kind == answered.kind && s.changed < answered.changed }); i >= 0 {
+		m.closeAbandoned(i)
 	}
 }
 

@@ -57,7 +57,7 @@ func (p *Pool) Client(node history.NodeID, address string, sendsLoad bool) *Clie
 	return &Client{pool: p, member: p.member(node), address: address, exempt: p.UnderFaults && !sendsLoad}
 }
 
-// Take waits for a slot. If ctx expires first, the error is ErrLimit, unless the member has been silent for all that time.
+// Take waits for a slot. If ctx expires first, the error is ErrLimit, unless the member has answered no request of that kind in all that time.
 func (c *Client) Take(ctx context.Context, kind Kind) (*Slot, error) {
 	p, m := c.pool, c.member
 	p.mu.Lock()
@@ -68,7 +68,7 @@ func (c *Client) Take(ctx context.Context, kind Kind) (*Slot, error) {
 	if s := c.takeFor(kind); s != nil {
 		return s, nil
 	}
-	w, responses := &waiter{c, kind, make(chan *Slot, 1)}, m.responses
+	w, responses := &waiter{c, kind, make(chan *Slot, 1)}, m.responses[kind]
 	m.waiters = append(m.waiters, w)
 	p.mu.Unlock()
 	select {
@@ -84,7 +84,7 @@ func (c *Client) Take(ctx context.Context, kind Kind) (*Slot, error) {
 		(<-w.ready).close()
 		m.serveNewest()
 	}
-	if m.responses > responses && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	if m.responses[kind] > responses && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil, ErrLimit
 	}
 	return nil, ctx.Err()
@@ -94,7 +94,10 @@ func (c *Client) Take(ctx context.Context, kind Kind) (*Slot, error) {
 func (c *Client) takeFor(kind Kind) *Slot {
 	m := c.member
 	if m.limit > 0 && !c.exempt && m.held[kind] >= Share(m.limit) && time.Since(m.askedAt[1-kind]) < recent {
-		return nil
+		m.replaceAbandoned(Share(m.limit))
+		if m.held[kind] >= Share(m.limit) {
+			return nil
+		}
 	}
 	s := c.tryTake()
 	if s != nil {
@@ -114,7 +117,7 @@ func (c *Client) tryTake() *Slot {
 			}
 		}
 	}
-	m.replaceAbandoned()
+	m.replaceAbandoned(m.limit)
 	hasRoom := m.suspects == 0 && (m.limit == 0 || m.open < m.limit)
 	switch {
 	case !hasRoom && len(m.idle) > 0:
@@ -173,7 +176,7 @@ func (s *Slot) Keep(reusable bool) {
 	p, m := c.pool, c.member
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	m.responses++
+	m.responses[s.kind]++
 	m.seemsDown, m.unproven = false, false
 	m.closesConnections = !reusable
 	m.dropOvertaken(s)

@@ -60,7 +60,7 @@ type member struct {
 	waiters    []*waiter
 	expiry     *time.Timer // closes idle connections; nil = it isn't running
 	replacedAt time.Time   // see replaceAbandoned
-	responses  uint64
+	responses  [2]uint64   // by Kind
 	refusals
 }
 

@@ -2,6 +2,7 @@ package connpool_test
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -269,6 +270,45 @@ func TestStuckWritesLeaveConnectionsToReads(t *testing.T) {
 		keep(append(writes, reads...))
 		if alone := s.take(t, client, 16); len(alone) != 16 { // the last read was a second ago
 			t.Errorf("without reads, writes got %d connections", len(alone))
+		}
+	})
+}
+
+// The member still counts the connections of abandoned writes, and it is the member that keeps further writes waiting.
+func TestReadsDoNotOvertakeStuckWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var s server
+		pool := connpool.Pool{KeepsAbandoned: true}
+		defer pool.Close()
+		pool.SetLimit("n1", 8)
+		client := pool.Client("n1", "a", true)
+		defer client.Close()
+		var reading sync.WaitGroup
+		reading.Go(func() {
+			for range 100 {
+				keep(s.takeFor(t, client, connpool.Read, 1))
+				time.Sleep(100 * time.Millisecond)
+			}
+		})
+		synctest.Wait()
+		sent := 0
+		for range 40 {
+			ctx, cancel := context.WithTimeout(t.Context(), 250*time.Millisecond)
+			slot, err := client.Take(ctx, connpool.Write)
+			cancel()
+			if errors.Is(err, connpool.ErrLimit) {
+				t.Error("a write that waited behind stuck writes is blamed on the connection limit")
+			}
+			if err == nil {
+				sent++
+				c := &conn{server: &s, closed: make(chan struct{})}
+				slot.Conn = c
+				slot.Abandon(func() { <-c.closed })
+			}
+		}
+		reading.Wait()
+		if sent < 8 || sent > 11 { // its share of 7, and a replacement every three seconds
+			t.Errorf("%d writes were sent", sent)
 		}
 	})
 }
