@@ -82,7 +82,7 @@ func (in *isolation) add(op *history.Op) {
 // partition, or only forwarded them, it wasn't cut off. If it has needed nobody, the checks of the data find the split brain.
 func (in *isolation) judge(f *check.Findings) {
 	const name = "partitions-held"
-	held, hint := 0, " (try --net)"
+	held, leaks, hint := 0, 0, " (try --net)"
 	if in.h.Meta.Simulated { // the flag only applies in real time
 		hint = ""
 	}
@@ -90,6 +90,10 @@ func (in *isolation) judge(f *check.Findings) {
 		i := slices.IndexFunc(p.cutOff, p.keptWriting)
 		if i < 0 {
 			held++
+			continue
+		}
+		leaks++
+		if leaks > verdict.Lines {
 			continue
 		}
 		node := p.cutOff[i]
