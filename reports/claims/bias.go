@@ -25,12 +25,16 @@ const (
 
 // doubtBiases adds what the figure might have been without any bias. They add up, so they are one source of doubt, named after the largest.
 func (j *Judged) doubtBiases(whole Facts) {
-	f := j.narrow(whole)
-	biases := slices.Concat(j.ownBiases(f), j.doubtClients(f), j.machineBiases(whole))
+	f, from := j.narrow(whole), j.leastHarm()
+	biases, room := slices.Concat(j.ownBiases(f), j.doubtClients(f)), j.best(f)-from
+	if room == 0 || math.IsInf(from, 0) {
+		return
+	}
+	direction := math.Copysign(1, room)
 	var sum, largest float64
 	var named bias
-	for _, b := range biases {
-		size := math.Abs(b.without - j.Value)
+	for _, b := range append(biases, j.delayBiases(whole)...) {
+		size := direction * (b.without - from)
 		if size > 0 {
 			sum += size
 		}
@@ -38,23 +42,23 @@ func (j *Judged) doubtBiases(whole Facts) {
 			largest, named = size, b
 		}
 	}
-	distance := j.best(f) - j.Value
-	unbiased := j.Value + math.Copysign(min(sum, math.Abs(distance)), distance)
+	unbiased := from + direction*min(sum, math.Abs(room))
 	if sum > 0 && (j.Unit != Rate || unbiased > j.evidence().Measured.Lo) { // a rate that is measured by its plan may be above its value
 		j.doubt(named.cause, bounds.Exactly(unbiased), named.why)
 	}
 }
 
-// ownBiases returns what the figure might have been if Whitewater had had enough CPU time and connections, and had always been on time.
+// leastHarm returns the value from which biases count. A time after a fault is shown as its upper bound, and has a lower one, too.
+func (j *Judged) leastHarm() float64 {
+	if j.Unit == Duration && j.Metric.Timeless {
+		return j.Lo
+	}
+	return j.Value
+}
+
+// ownBiases returns what the figure might have been if Whitewater had had enough CPU time and connections.
 func (j *Judged) ownBiases(f Facts) []bias {
 	biases := []bias{{j.withoutErrors(f.OwnErrors, f.Recording), bounds.Whitewater, ownConnections}}
-	if late := j.lateness(f); late > 0 {
-		why := "Whitewater's own lateness may have added " + ShowDuration(late)
-		if f.Late != "" {
-			why = untrustworthy + f.Late
-		}
-		biases = append(biases, bias{j.Value - float64(late), bounds.Scope, why})
-	}
 	if f.Overworked != "" && j.Unit == Rate {
 		biases = append(biases, bias{j.best(f), bounds.Whitewater, f.Overworked})
 	}
@@ -70,20 +74,21 @@ func (j *Judged) ownBiases(f Facts) []bias {
 // lateness returns what sending requests late may have added to the claim's time. For a latency, that is at most its difference from the
 // same figure from sending, which also has the waits for a client.
 func (j *Judged) lateness(f Facts) time.Duration {
-	slips := f.Recording.Slips
+	slips, statistic := f.Recording.Slips, func(h *latency.Histogram) time.Duration { return h.Quantile(j.quantile()) }
 	switch {
-	case j.Metric.Timeless && j.Unit == Duration:
+	case j.Metric.Timeless && j.Unit == Duration && f.Delays == nil: // nothing says when that was
 		return max(f.LongestPause, slips.Max())
 	case !j.latency():
 		return 0
-	}
-	statistic := func(h *latency.Histogram) time.Duration { return h.Quantile(j.quantile()) }
-	if j.Metric.Name == "mean" {
+	case j.Metric.Name == "mean":
 		statistic = (*latency.Histogram).Mean
+	case j.Metric.Name == "stddev":
+		statistic = (*latency.Histogram).StdDev
 	}
 	sent := f.Recording.Latency(j.Op, j.Phase, latency.Send)
 	late := min(statistic(slips), statistic(j.histogram(f))-statistic(sent))
-	if f.LongestPause.Seconds() >= (1-j.quantile())*f.Recording.Length.Seconds() { // enough operations may have met that pause
+	metByEnough := f.LongestPause.Seconds() >= (1-j.quantile())*f.Recording.Length.Seconds()
+	if metByEnough && j.Metric.Name != "stddev" {
 		return max(late, f.LongestPause)
 	}
 	return late

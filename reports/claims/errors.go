@@ -40,7 +40,7 @@ func (j *Judged) proveByErrors(f Facts) {
 		if j.exceeds(rejected+late, allowed*due) {
 			j.prove(bounds.AtLeast(math.Nextafter(j.Limit, math.Inf(1))), why)
 		}
-	case j.Metric.Name != "sustained" || j.basis == nil || !j.Holds(j.best(f)): // nothing was measured, or too little was offered
+	case j.Metric.Name != "sustained" || j.basis == nil || j.Holds(0) || !j.Holds(j.best(f)): // the claim can't be tested
 	case j.exceeds(rejected, errorShare*due):
 		j.prove(bounds.AtMost(0), units.ShowShare(rejected/due)+" were rejected")
 	case f.Overworked == "" && !slices.ContainsFunc(j.doubts, func(d bounds.Source) bool { return d.Cause == bounds.Machine && j.Holds(d.Hi) }):

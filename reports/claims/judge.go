@@ -105,11 +105,11 @@ type Facts struct {
 	Members []history.NodeID
 	// Busy says what took processor time from the store. It acts like Crowded.
 	//
-	// Deprecated: Use Delays.
+	// Deprecated: Use Crowded.
 	Busy string
 	// Contention is ignored, so Busy may explain a miss of any size.
 	//
-	// Deprecated: Use Delays.
+	// Deprecated: Use Crowded.
 	Contention Contention
 
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached

@@ -18,25 +18,43 @@ import (
 // MachineBusy begins the reason for a verdict that the machine may explain.
 const MachineBusy = "the machine was busy: "
 
-// machineBiases returns what the figure might have been if the machine had kept neither the members nor Whitewater waiting.
-func (j *Judged) machineBiases(whole Facts) []bias {
-	if why := cmp.Or(whole.Crowded, whole.Busy); why != "" && j.Unit != Share {
-		return []bias{{j.best(j.narrow(whole)), bounds.Machine, MachineBusy + why}}
+// delayBiases returns what the figure might have been if the machine had kept neither the members nor Whitewater waiting.
+func (j *Judged) delayBiases(whole Facts) []bias {
+	f := j.narrow(whole)
+	if why := f.crowded(); why != "" && j.Unit != Share {
+		return []bias{{j.best(f), bounds.Machine, why}}
 	}
-	if whole.Delays == nil || j.Unit == Ratio {
-		return nil
+	late := j.lateness(f)
+	delayed := bias{j.leastHarm() - float64(late), bounds.Scope, "Whitewater's own lateness may have added " + ShowDuration(late)}
+	if f.Late != "" {
+		delayed.why = untrustworthy + f.Late
 	}
-	f, why := j.narrow(whole), MachineBusy+DescribeDelay(delayOfLoad(whole))
-	biases := []bias{{j.withoutErrors(j.stalledTimeouts(f), f.Recording), bounds.Machine, why}}
-	if j.Metric.Name != "sustained" || !j.Holds(j.Value) { // otherwise, only its errors count against it
-		biases = append(biases, bias{j.undelayed(f), bounds.Machine, why})
+	if f.Delays == nil {
+		return []bias{delayed}
 	}
-	return biases
+	why := MachineBusy + DescribeDelay(delayOfLoad(whole))
+	onlyErrorsCount := j.Metric.Name == "sustained" && j.Holds(j.Value)
+	// The machine's record has that lateness, too, so only the larger of the two counts.
+	if undelayed := j.undelayed(f); !onlyErrorsCount && (late == 0 || undelayed < delayed.without) {
+		delayed = bias{undelayed, bounds.Machine, why}
+	}
+	return []bias{delayed, {j.withoutErrors(j.stalledTimeouts(f), f.Recording), bounds.Machine, why}}
+}
+
+// crowded returns the reason if other programs may explain any delay, or "".
+func (f Facts) crowded() string {
+	if why := cmp.Or(f.Crowded, f.Busy); why != "" {
+		return MachineBusy + why
+	}
+	return ""
 }
 
 // doubtRatio allows for delays in a ratio of two phases. Delaying one of them can miss the claim, and delaying the other can meet it. If both
 // are delayed alike, that cancels out, so the claim is still met.
 func (j *Judged) doubtRatio(whole Facts) {
+	if why := whole.crowded(); why != "" && j.Unit == Ratio && !j.Holds(j.Value) {
+		j.doubt(bounds.Machine, bounds.Unlimited, why)
+	}
 	if j.Unit != Ratio || whole.Delays == nil {
 		return
 	}

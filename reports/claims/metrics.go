@@ -43,7 +43,7 @@ type definition struct {
 	measure measure
 }
 
-// measure finds the value of a claim's metric, and judges it.
+// measure finds the value of a claim's metric, and the range that it lies in.
 type measure func(*Judged, Facts)
 
 var table = slices.Concat(operationMetrics, faultMetrics(), runMetrics, workMetrics(), []definition{

@@ -186,7 +186,7 @@ func (j *Judged) mean(f Facts) {
 	j.unserved(r)
 }
 
-// observedLatency judges a statistic that the slowest operations dominate, so one without an answer may have raised it by any amount. A few
+// observedLatency measures a statistic that the slowest operations dominate, so one without an answer may have raised it by any amount. A few
 // refusals are forgiven.
 func observedLatency(statistic func(*latency.Histogram) time.Duration) measure {
 	return func(j *Judged, f Facts) {

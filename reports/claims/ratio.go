@@ -37,7 +37,7 @@ func (p *parser) ratio(text string, at int) (isRatio bool, err *Error) {
 	return true, wrong
 }
 
-// ratio judges a metric in one part of the load against the same metric in a phase of the whole load.
+// ratio measures a metric in one part of the load against the same metric in a phase of the whole load.
 func (j *Judged) ratio(f Facts) {
 	own := j.Claim
 	own.Unit, own.Base, own.Sign, own.Limit = own.Metric.Unit, "", ">=", 0 // any interval meets it

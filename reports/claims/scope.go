@@ -77,7 +77,8 @@ func (c Claim) narrow(f Facts) Facts {
 
 // doubtScope keeps a claim from being met by only a part of what it is about. The rest isn't expected to make up for a miss.
 func (j *Judged) doubtScope(whole Facts) {
-	if why := j.missingPart(whole); why != "" && j.Holds(j.Value) {
+	measured := j.evidence().Measured
+	if why := j.missingPart(whole); why != "" && (j.Holds(measured.Lo) || j.Holds(measured.Hi)) {
 		j.doubt(bounds.Scope, bounds.Unlimited, why)
 	}
 }

@@ -13,7 +13,7 @@ func (j *Judged) errorRate(f Facts) { j.share(f, true, history.Fail, history.Unk
 
 var oppositeSign = strings.NewReplacer("<", ">", ">", "<")
 
-// availability judges the equivalent claim about the error rate.
+// availability is the complement of the error rate.
 func (j *Judged) availability(f Facts) {
 	sign := j.Sign
 	j.Sign, j.Limit = oppositeSign.Replace(j.Sign), complement(j.Limit)
@@ -28,7 +28,7 @@ func complement(share float64) float64 {
 	return math.Round((1-share)*precision) / precision
 }
 
-// share judges the share of operations with some outcomes. With withUnsent, it includes those that were still waiting for a client
+// share measures the share of operations with some outcomes. With withUnsent, it includes those that were still waiting for a client
 // when the load ended, unless they fell due in its last second.
 //
 // Where none was seen, the interval's upper end is the rule of three (Hanley and Lippman-Hand 1983): with n tries and no event, 3/n.

@@ -30,7 +30,7 @@ func DelayedShare(c Claim, f Facts) (share float64, measured bool) {
 	case j.Unit == Rate:
 		share = 1 - j.Value/j.undelayed(f)
 	default:
-		share = 1 - (j.undelayed(f)-float64(j.lateness(f)))/j.Value
+		share = 1 - min(j.undelayed(f), j.Value-float64(j.lateness(f)))/j.Value
 	}
 	return min(max(share, 0), 1), !math.IsNaN(share)
 }
@@ -58,6 +58,9 @@ func (j *Judged) undelayed(f Facts) float64 {
 		}
 		if m.Quantile == 0 && !m.PerOp { // a mean
 			return j.Value * (1 - d.Share(d.Requests))
+		}
+		if m.Name == "stddev" { // a pause only delays the requests that meet it
+			d.LongestLate = time.Duration(float64(d.LongestLate) * math.Sqrt(d.Share(max(d.Late, d.LongestLate))))
 		}
 		added := d.Of(delay.Request{Latency: value, Quantile: j.quantile(), Slower: 1 - j.quantile(), Rate: r.Offered})
 		return max(0, float64(value-added))

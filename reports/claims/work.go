@@ -43,7 +43,7 @@ func (p *parser) work(text string, at int) *Error {
 		Allowed: "work., work.leader., or work.follower., followed by " + strings.Join(kinds, ", ")}
 }
 
-// counted judges a claim about work. The count is exact for the run's seed.
+// counted measures work. The count is exact for the run's seed.
 func (j *Judged) counted(f Facts) {
 	m, _ := work.Find(j.Metric.Name) // the parser has found it
 	switch value, known := f.Work.Value(m); {

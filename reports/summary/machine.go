@@ -47,11 +47,12 @@ func (s *Summary) delayOfLoad() delay.Delay { return s.delays.During(s.Latency.S
 func waitedShare(d delay.Delay) float64  { return d.Share(d.Capacity) - stalledShare(d) }
 func stalledShare(d delay.Delay) float64 { return d.Share(d.Stalled - d.Late) }
 
-// crowded returns claims.Facts.Crowded. Only runs of older releases have other programs' CPU time without the waits.
+// crowded returns claims.Facts.Crowded.
 func (s *Summary) crowded() string {
 	f := s.Fidelity
 	own, others, cores := f.AllCPU-f.OtherCPU, max(f.OtherCPU, f.OtherCPUPeak), float64(f.Cores)
-	if f.Delays != nil || others <= waitLimit*cores || own+others <= shareLimit*cores {
+	measured := f.Delays != nil && !slices.ContainsFunc(f.Delays.Intervals, func(in delay.Interval) bool { return in.Unmeasured })
+	if measured || others <= waitLimit*cores || own+others <= shareLimit*cores {
 		return ""
 	}
 	return fmt.Sprintf("other programs used %.1f cores, and the run's waits for them weren't measured", others)

@@ -36,7 +36,7 @@ func (m *Meter) Beside(c *cluster.Cluster, dir string) {
 	case c.Prefix == "":
 		m.others = &others{dir: dir}
 	default:
-		m.others = &others{servers: localServers(c.Endpoints)}
+		m.others = besideRunning(c.Endpoints)
 	}
 }
 

@@ -11,17 +11,21 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // sampleEvery is the time between two looks at all processes.
 const sampleEvery = time.Second
 
-// others measures how the machine and other programs interfere with a run. If it knows no process of the store, it can't tell those
-// programs from the store, and only measures how late this process is.
+// others measures how the machine and other programs interfere with a run. If the store is elsewhere, only this process's lateness matters.
 type others struct {
 	dir     string // on the disk of the members that this process has started; "" = there are none
 	servers []int  // the processes of a store that was already running
+	// hidden says that a running store's processes are on this machine, but weren't found, so they count among the other programs. Those are
+	// then taken to use no more than they did without our load.
+	hidden     bool
+	background float64 // in cores, before the run
 
 	stop     func() // nil = measuring hasn't begun
 	lateness lateness
@@ -75,6 +79,7 @@ func (o *others) follow(ctx context.Context, last sample, now func() time.Durati
 		next := o.takeSample(at)
 		interval := next.since(last)
 		interval.Late, interval.LongestLate = late, longest
+		interval.Unmeasured = next.counted && (o.hidden || interval.Wakeups == 0) // this process has just woken up, so the kernel doesn't count that
 		interval.OwnBytes, interval.AllBytes = max(interval.OwnBytes, before.OwnBytes/2), max(interval.AllBytes, before.AllBytes/2)
 		o.stalls.drainInto(&interval)
 		o.delays.Add(interval)
@@ -105,6 +110,10 @@ func (o *others) finish(f *summary.Fidelity) {
 	f.AllCPU = o.all.Seconds() / o.elapsed.Seconds()
 	f.OtherCPU = o.used.Seconds() / o.elapsed.Seconds()
 	f.OtherCPUPeak = max(o.peak, f.OtherCPU)
+	if o.hidden {
+		f.OtherCPU = min(f.OtherCPU, o.background, o.backgroundCores())
+		f.OtherCPUPeak = f.OtherCPU
+	}
 }
 
 // sample is what the kernel has counted up to a moment.
@@ -117,7 +126,7 @@ type sample struct {
 
 func (o *others) takeSample(at time.Duration) sample {
 	s := sample{at: at}
-	if o.dir == "" && len(o.servers) == 0 {
+	if o.dir == "" && len(o.servers) == 0 && !o.hidden {
 		return s
 	}
 	s.usage, s.counted = procs.ReadUsage()
@@ -150,13 +159,27 @@ func (s sample) since(earlier sample) delay.Interval {
 	return in
 }
 
-// localServers returns the processes that listen at those of the endpoints that are on the loopback interface.
-func localServers(endpoints map[history.NodeID]string) (pids []int) {
+// besideRunning returns the measurement for a store that is already running at some endpoints.
+func besideRunning(endpoints map[history.NodeID]string) *others {
+	o, isLocal := &others{}, false
 	for _, endpoint := range endpoints {
 		address, err := netip.ParseAddrPort(strings.Replace(endpoint, "localhost:", "127.0.0.1:", 1))
-		if err == nil && address.Addr().IsLoopback() {
-			pids = append(pids, procs.Listening(address.Port())...)
+		if err == nil && address.Addr().IsLoopback() || strings.HasPrefix(endpoint, "unix:") {
+			isLocal, o.servers = true, append(o.servers, procs.Listening(address.Port())...)
 		}
 	}
-	return pids
+	o.hidden = isLocal && len(o.servers) == 0
+	if o.hidden {
+		o.background = o.backgroundCores()
+	}
+	return o
+}
+
+// backgroundCores takes a moment to measure how many cores other processes use.
+func (o *others) backgroundCores() float64 {
+	const moment = 300 * time.Millisecond
+	began, before := time.Now(), o.takeSample(0)
+	_ = sleep.For(context.Background(), moment) // it can't fail
+	in := o.takeSample(time.Since(began)).since(before)
+	return in.Others.Seconds() / in.To.Seconds()
 }

@@ -90,6 +90,9 @@ func (in Interval) delay(cores int) Delay {
 	if d.Span <= 0 {
 		return Delay{}
 	}
+	if in.Unmeasured {
+		in.Waited, in.MemberWaited = 0, 0
+	}
 	cpuBlame, diskBlame := float64(in.Others)/float64(max(1, in.Others+in.Own)), 1.0
 	if float64(in.OwnBytes) > heavyTraffic*d.Span.Seconds() {
 		const journaled = 2 // the file system writes about as much again for the run

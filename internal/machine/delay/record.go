@@ -28,6 +28,8 @@ type Interval struct {
 	Wakeups int64         `json:"wakeups,omitempty"`
 	// MemberWaited is the same for the threads of the member that waited longest.
 	MemberWaited time.Duration `json:"member_waited,omitempty"`
+	// Unmeasured says that the members' waits aren't known, so the three figures above don't count. Release 0.6.0 has estimates in them.
+	Unmeasured bool `json:"estimated,omitempty"`
 
 	// Disk is how long the disk was stalled, and LongestSync the most by which one fsync was late.
 	Disk        time.Duration `json:"disk,omitempty"`
@@ -49,7 +51,7 @@ const (
 // Add appends the next interval, unless the machine hardly interfered in it.
 func (r *Record) Add(next Interval) {
 	d := next.delay(r.Cores)
-	if d.Stalled == 0 && next.Late == 0 && d.Share(d.Requests) < negligible {
+	if d.Stalled == 0 && next.Late == 0 && !next.Unmeasured && d.Share(d.Requests) < negligible {
 		return
 	}
 	if r.Intervals = append(r.Intervals, next); len(r.Intervals) <= maxIntervals {
@@ -78,6 +80,7 @@ func (in *Interval) extend(next Interval) {
 	in.Waited += next.Waited
 	in.Wakeups += next.Wakeups
 	in.MemberWaited += next.MemberWaited
+	in.Unmeasured = in.Unmeasured || next.Unmeasured
 	in.Disk += next.Disk
 	in.LongestSync = max(in.LongestSync, next.LongestSync)
 	in.OwnBytes += next.OwnBytes
