@@ -77,8 +77,9 @@ func (l *lane) noteCap() {
 
 // observe takes an operation that has returned. The caller holds mu.
 func (l *lane) observe(t turn, op *history.Op) {
-	if own, other := l.shareOf(&op.Request); !t.waited && len(own.parked) == 0 && len(other.parked) > 0 {
-		return // it says nothing about why the other kind waits
+	if own, other := l.shareOf(&op.Request); len(own.parked) == 0 && len(other.parked) > 0 {
+		l.waits.count(t) // its latency says nothing about why the other kind waits
+		return
 	}
 	l.waits.add(t, op, l.group.LoadStart, l.active(), l.capped)
 	if !t.early && !t.waited && l.active()-l.free <= earlyOperations && op.Result.Outcome == history.OK {
