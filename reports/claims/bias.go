@@ -43,6 +43,9 @@ func (j *Judged) doubtBiases(whole Facts) {
 		}
 	}
 	unbiased := from + direction*min(sum, math.Abs(room))
+	if j.Unit == Share { // a rounding error mustn't keep it from 100 %
+		unbiased = complement(complement(unbiased))
+	}
 	if sum > 0 && (j.Unit != Rate || unbiased > j.evidence().Measured.Lo) { // a rate that is measured by its plan may be above its value
 		j.doubt(named.cause, bounds.Exactly(unbiased), named.why)
 	}

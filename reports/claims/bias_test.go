@@ -1,6 +1,7 @@
 package claims_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -84,5 +85,32 @@ func TestNeitherThePlanNorErrorsMeetAnUntestedClaim(t *testing.T) {
 	}
 	if j := judge(t, "sustained < 500/s", claims.Facts{Recording: latency.Measure(h)}); j.Verdict != claims.Inconclusive {
 		t.Errorf("%s is %s: %s", j.Expr, j.Verdict, j.Why)
+	}
+}
+
+func TestTimeoutsInOurOwnPauseMissNoAvailability(t *testing.T) {
+	facts := claims.Facts{Delays: eachSecond(10, 13, delay.Interval{Late: time.Second, LongestLate: 3 * time.Second})}
+	for timeouts := range time.Duration(20) {
+		facts.Recording = puts(stallingUntil(12*time.Second + (timeouts+1)*10*millisecond))
+		for _, expr := range []string{"availability == 100%", "availability >= 100%", "error_rate == 0%"} {
+			if j := judge(t, expr, facts); j.Verdict != claims.Inconclusive {
+				t.Errorf("%s is %s at %s", expr, j.Verdict, j.ShowValue())
+			}
+		}
+	}
+}
+
+// An overloaded store serves 100 puts a second, except for 60 in the first and in the last second.
+func TestAFavorableStretchSustainsNoRate(t *testing.T) {
+	h := &history.History{Meta: history.Meta{Open: true, LoadEnd: 20 * time.Second, Unsent: slices.Repeat([]int64{100}, 20)}}
+	for due := time.Duration(0); due < h.Meta.LoadEnd; due += 10 * millisecond {
+		if isEdge := due < 400*millisecond || due >= 19600*millisecond; !isEdge {
+			h.Ops = append(h.Ops, history.Op{ID: len(h.Ops), Due: due, Call: due, Return: due + millisecond, Result: history.Result{Outcome: history.OK}})
+		}
+	}
+	for expr, want := range map[string]claims.Verdict{"sustained >= 95/s": claims.Met, "sustained >= 99/s": claims.Inconclusive, "sustained >= 110/s": claims.Missed} {
+		if j := judge(t, expr, claims.Facts{Recording: latency.Measure(h)}); j.Verdict != want {
+			t.Errorf("%s is %s at %s: %s", expr, j.Verdict, j.ShowValue(), j.Why)
+		}
 	}
 }

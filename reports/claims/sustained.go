@@ -67,6 +67,9 @@ func (j *Judged) sustained(f Facts) {
 	case whole.Seconds < leastSeconds && j.Metric.Name == "sustained":
 		j.lackSeconds("only %d s were measured in %s", whole.Seconds, j.place())
 		j.wait(float64(leastSeconds - whole.Seconds))
+	case flow.Growing() && !j.Holds(whole.Rate()):
+		j.unknown("the store fell behind its load, and only reached that throughput at times")
+		j.wait(float64(whole.Seconds))
 	case j.mayFallBehind(flow):
 		j.unknown("the backlog grew, but too little to rule out chance")
 		j.wait(float64(whole.Seconds))
