@@ -58,7 +58,7 @@ var faultTimings = []faultTiming{{
 	none:       "no failover was observed",
 	never:      "no other leader took over after %s",
 	unfinished: "no other leader was seen after %s",
-	imprecise:  "%s: it took at least %s, too close to the threshold to decide",
+	imprecise:  "%s: it may have taken only %s",
 }, {
 	name: "catchup", noun: "catch-up time", negligible: 500 * time.Millisecond,
 	doc:        "longest time from healing a fault until a member had applied what the cluster had committed by then",
@@ -66,7 +66,7 @@ var faultTimings = []faultTiming{{
 	none:       "no catch-up was observed after a fault",
 	never:      "%s: it did not catch up",
 	unfinished: "%s: no catch-up was observed",
-	imprecise:  "%s: it took at least %s, too close to the threshold to decide",
+	imprecise:  "%s: it may have taken only %s",
 }}
 
 func faultMetrics() (all []definition) {

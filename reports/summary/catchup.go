@@ -63,9 +63,10 @@ func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp)
 		if down.To == 0 {
 			continue
 		}
-		c, measured := s.catchUp(h, node, down, nextHindrance(h, f, node, down.To))
-		if lost := quorumLoss(h, down.To, down.To+c.AtLeast); c.AtLeast > 0 && lost != history.Forever {
-			c, measured = s.catchUp(h, node, down, lost)
+		led := s.ledAgain(h, f, down.To)
+		c, measured := s.catchUp(h, node, down, Span{led, nextHindrance(h, f, node, down.To)})
+		if lost := quorumLoss(h, led, led+c.AtLeast).From; c.AtLeast > 0 && lost != history.Forever {
+			c, measured = s.catchUp(h, node, down, Span{led, lost})
 		}
 		if measured {
 			all = append(all, c)
@@ -93,6 +94,25 @@ func downtimeOf(f *history.Fault, node history.NodeID) Span {
 	return Span{f.Start, f.Heal}
 }
 
+// ledAgain returns the first moment, from healed on, at which the cluster wasn't without a leader because of another fault.
+func (s *Summary) ledAgain(h *history.History, own *history.Fault, healed time.Duration) time.Duration {
+	var last *history.Fault // that hit the leader
+	for i := range h.Faults {
+		if f := &h.Faults[i]; f.Start < healed && f.TookEffect && hinders(f) && slices.Contains(f.Nodes, f.LeaderBefore) {
+			last = f
+		}
+	}
+	if last == nil || last.ID == own.ID {
+		return healed
+	}
+	for _, gap := range s.Leaderless {
+		if gap.To > healed && gap.From-pollMargin < min(healed, verdict.FaultEnd(*last)) {
+			return gap.To
+		}
+	}
+	return healed
+}
+
 // nextHindrance returns the first moment, from healed on, at which another fault hinders a member, or the leader that it catches up from.
 func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, healed time.Duration) time.Duration {
 	next := history.Forever
@@ -109,8 +129,9 @@ func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, 
 	return next
 }
 
-func (s *Summary) catchUp(h *history.History, node history.NodeID, down Span, until time.Duration) (c CatchUp, measured bool) {
-	healed := down.To
+// catchUp measures one member. Only the span in which no other fault hindered it counts for the lower bound.
+func (s *Summary) catchUp(h *history.History, node history.NodeID, down, unhindered Span) (c CatchUp, measured bool) {
+	healed, until := down.To, unhindered.To
 	least, most := committedAt(h, node, down)
 	if most.Applied == 0 && most.Revision == 0 {
 		return c, false
@@ -127,9 +148,9 @@ func (s *Summary) catchUp(h *history.History, node history.NodeID, down Span, un
 			c.Took = status.At - healed
 			return c, true
 		case stateOf(status) == "silent":
-			c.AtLeast = max(c.AtLeast, status.At-healed-reconnectTime)
+			c.AtLeast = max(c.AtLeast, status.At-unhindered.From-reconnectTime)
 		case !hasApplied(status, least):
-			c.AtLeast = status.At - healed
+			c.AtLeast = max(0, status.At-unhindered.From)
 		}
 		measured = true
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -64,6 +65,9 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		r := claims.Recovery{
 			Fault: s.Describe(f.Fault), From: f.episode.From, FirstOK: f.Resumed, LeaderGap: f.LeaderGap,
 			Uncertain: f.AtLeast != f.Resumed, AtLeast: f.AtLeast,
+		}
+		if f.Does(history.Storms) {
+			r.Fault = "the storm (counted from its end; write_gap.max covers the storm itself)"
 		}
 		facts.Recoveries = append(facts.Recoveries, r)
 		for _, c := range f.CatchUp {

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,13 +24,28 @@ func ShowFailover(faults ...Fault) string {
 	return showBounds(slowest.FailoverAtLeast, slowest.Failover)
 }
 
-// failover returns the bounds of the failover time of the fault at index i.
+// failover returns the bounds of the failover time of the fault at index i. Time without a quorum only counts for the upper bound. There
+// is no failover if the quorum was lost for as long as the leader was out.
 func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
 	if !s.allowsFailover(h, f) {
 		return 0, 0
 	}
 	struck := leaderStruck(h, &f.Fault)
+	atLeast, took = s.timeToSuccessor(h, i, t, struck)
+	waited := Span{struck.To, struck.To + atLeast}
+	lost, healed := quorumLoss(h, waited.From, waited.To), downtimeOf(&f.Fault, f.LeaderBefore).To
+	switch {
+	case lost.From == history.Forever, lost.To < cmp.Or(healed, history.Forever):
+		return longestQuorum(h, waited), took
+	case lost.From == waited.From:
+		return 0, 0
+	}
+	return lost.From - waited.From, Never
+}
+
+// timeToSuccessor returns the bounds of the time from when the fault at index i struck the leader until another one served.
+func (s *Summary) timeToSuccessor(h *history.History, i int, t *faultTally, struck Span) (atLeast, took time.Duration) {
 	next, leaderlessUntil := s.successor(h, i, Span{struck.From, t.supersededAt(i)})
 	switch {
 	case next.Node == "" && leaderlessUntil > struck.To:
@@ -37,7 +53,7 @@ func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, t
 	case next.Node == "":
 		return 0, 0
 	case len(s.Leaders) == 0: // only acknowledged writes show who leads
-		return min(f.AtLeast, max(0, next.At-struck.To)), next.At - struck.From
+		return min(s.Faults[i].AtLeast, max(0, next.At-struck.To)), next.At - struck.From
 	}
 	elected, served := s.electedAfter(h, next, struck.From), next.At
 	if write := t.firstWriteUnder(next, i); write > elected {
@@ -61,11 +77,10 @@ func (s *Summary) withoutSuccessor(h *history.History, f *Fault) time.Duration {
 	if f.Failover != 0 || len(f.Downtimes) > 0 || len(s.knownLeaders()) == 0 || !s.allowsFailover(h, f) {
 		return 0
 	}
-	struck := leaderStruck(h, &f.Fault).To
-	absent := min(f.Heal, quorumLoss(h, struck, f.Heal)) - struck
+	absent := longestQuorum(h, Span{leaderStruck(h, &f.Fault).To, f.Heal})
 	// Only statuses show that nobody took over from a frozen leader. Otherwise, the writes must have stalled.
 	if f.Does(history.Freezes) && len(s.Leaders) > 0 || f.AtLeast >= absent*9/10 {
-		return max(0, absent)
+		return absent
 	}
 	return 0
 }
@@ -196,7 +211,8 @@ func (s *Summary) successor(h *history.History, i int, own Span) (next Leader, l
 			return l, 0
 		}
 	}
-	if next.Node == "" && gap.From < observed && gap.To >= observed {
+	servedAgain := own.To <= observed // polls may have missed that, and joined this fault's gap with the next one's
+	if next.Node == "" && !servedAgain && gap.From < observed && gap.To >= observed {
 		return next, observed
 	}
 	return next, 0

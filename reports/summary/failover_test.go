@@ -133,3 +133,44 @@ func TestACatchUpDoesNotIncludeALaterElection(t *testing.T) {
 		t.Errorf("got %#v", c)
 	}
 }
+
+// The leader serves for 100 ms between a pause and a kill, which no poll sees.
+func TestAShortPauseBeforeAKillHasNoFailover(t *testing.T) {
+	h := killedLeader(rand.New(rand.NewPCG(1, 0)), time.Second, time.Second)
+	paused, healed := modelStrike-600*time.Millisecond, modelStrike-100*time.Millisecond
+	h.Faults[0].ID = 1
+	h.Faults = slices.Insert(h.Faults, 0, history.Fault{
+		Name: "pause", Nodes: []history.NodeID{"n1"}, LeaderBefore: "n1", TermBefore: 1, TookEffect: true,
+		Start: paused, Active: paused, Heal: healed, End: healed,
+	})
+	for i, s := range h.Statuses {
+		if s.Node == "n1" && s.At >= paused && s.At < modelStrike {
+			h.Statuses[i] = history.Status{At: s.At, Node: s.Node, State: "paused"}
+		}
+	}
+	addWrites(h, Span{modelStrike, modelStrike + time.Second})
+	h.Ops = slices.DeleteFunc(h.Ops, func(op history.Op) bool { return op.Call >= paused && op.Call < healed })
+	if s := Summarise(h, nil, Options{}); s.Faults[0].Failover != 0 || s.Faults[1].Failover < time.Second {
+		t.Errorf("the pause has a failover of %v, and the kill of %v", s.Faults[0].Failover, s.Faults[1].Failover)
+	}
+}
+
+// A follower is resumed just after the leader was killed, and catches up half a second after the election.
+func TestACatchUpIsNotBlamedForAnEarlierKill(t *testing.T) {
+	const election, catchUp = 4 * time.Second, 500 * time.Millisecond
+	h := killedLeader(rand.New(rand.NewPCG(1, 0)), election, time.Second)
+	paused, healed := modelStrike-time.Second, modelStrike+500*time.Millisecond
+	h.Faults[0].ID = 1
+	h.Faults = slices.Insert(h.Faults, 0, history.Fault{
+		Name: "pause", Nodes: []history.NodeID{"n3"}, LeaderBefore: "n1", TermBefore: 1, TookEffect: true,
+		Start: paused, Active: paused, Heal: healed, End: healed,
+	})
+	for i, s := range h.Statuses {
+		if s.Node == "n3" && s.At >= paused && s.At < modelStrike+election+catchUp {
+			h.Statuses[i].Applied = uint64(paused.Milliseconds())
+		}
+	}
+	if c := Summarise(h, nil, Options{}).Faults[0].CatchUp[0]; c.AtLeast > catchUp || c.Took < modelStrike+election+catchUp-healed {
+		t.Errorf("got %#v", c)
+	}
+}

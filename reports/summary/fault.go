@@ -158,15 +158,6 @@ func (s *Summary) measureMembers(h *history.History, t *faultTally) {
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		f.FailoverAtLeast, f.Failover = s.failover(h, i, t)
-		if f.Failover != 0 && len(f.Downtimes) == 0 {
-			struck := leaderStruck(h, &f.Fault).To
-			switch lost := quorumLoss(h, struck, f.Start+max(f.Failover, f.FailoverAtLeast)); {
-			case lost == struck:
-				f.FailoverAtLeast, f.Failover = 0, 0
-			case lost < struck+f.FailoverAtLeast:
-				f.FailoverAtLeast, f.Failover = lost-struck, Never
-			}
-		}
 		const electionTempos = 3 // a follower waits for up to two election timeouts, and polls have to see the result
 		if absent := s.withoutSuccessor(h, f); absent > electionTempos*history.Tempo(h.Meta.ElectionTimeout) {
 			f.FailoverAtLeast, f.Failover = absent, Never

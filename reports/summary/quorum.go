@@ -7,11 +7,21 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// quorumLoss returns the first moment, between two times, at which overlapping faults leave no quorum; history.Forever if there is none.
-// What members then wait for isn't their own recovery.
-func quorumLoss(h *history.History, from, until time.Duration) time.Duration {
+// longestQuorum returns the length of the longest part of a span in which the faults left a quorum.
+func longestQuorum(h *history.History, span Span) (longest time.Duration) {
+	for from := span.From; from < span.To; {
+		lost := quorumLoss(h, from, span.To)
+		longest, from = max(longest, min(lost.From, span.To)-from), lost.To
+	}
+	return longest
+}
+
+// quorumLoss returns the first span that begins between two times and in which overlapping faults leave no quorum. If there is none, both
+// of its ends are history.Forever. What members wait for in that span isn't their own recovery.
+func quorumLoss(h *history.History, from, until time.Duration) Span {
 	type outage struct {
-		node history.NodeID
+		node   history.NodeID
+		killed bool
 		Span
 	}
 	var outages []outage
@@ -21,20 +31,42 @@ func quorumLoss(h *history.History, from, until time.Duration) time.Duration {
 			continue
 		}
 		for _, node := range f.Nodes {
-			outages = append(outages, outage{node, downtimeOf(f, node)})
+			outages = append(outages, outage{node, f.Does(history.Kills), downtimeOf(f, node)})
 		}
 	}
-	lost := history.Forever
-	for _, candidate := range outages {
-		at, down := max(from, candidate.From), map[history.NodeID]bool{}
+	hasQuorum := func(at time.Duration) bool {
+		down := map[history.NodeID]bool{}
 		for _, o := range outages {
 			if o.From <= at && at < o.To {
 				down[o.node] = true
 			}
 		}
-		if at <= until && 2*len(down) >= len(h.Meta.Nodes) {
-			lost = min(lost, at)
+		return 2*len(down) < len(h.Meta.Nodes)
+	}
+	lost := Span{history.Forever, history.Forever}
+	for _, o := range outages {
+		if at := max(from, o.From); at <= until && !hasQuorum(at) {
+			lost.From = min(lost.From, at)
 		}
 	}
+	for _, o := range outages {
+		if o.To <= lost.From || !hasQuorum(o.To) {
+			continue
+		}
+		if o.killed { // it can't vote while it starts
+			o.To = firstAnswer(h, o.node, o.To)
+		}
+		lost.To = min(lost.To, o.To)
+	}
 	return lost
+}
+
+// firstAnswer returns when a member first answered a poll from some moment on, or that moment if it never did.
+func firstAnswer(h *history.History, node history.NodeID, from time.Duration) time.Duration {
+	for _, status := range h.StatusesBetween(from, history.Forever) {
+		if status.Node == node && status.Up {
+			return status.At
+		}
+	}
+	return from
 }
