@@ -208,6 +208,9 @@ func (s *scanner) parenthesized(v reflect.Value) {
 		v.Set(reflect.New(v.Type().Elem()))
 	}
 	for _, part := range parts(v) {
+		if _, isFlag := part.(*bool); isFlag && s.ahead(")") { // earlier releases wrote a Usage without its last field
+			break
+		}
 		s.value(part)
 	}
 	s.expect(")")

@@ -16,4 +16,6 @@ type Usage struct {
 	// Commits and CommitTime are the same for the commits of its database.
 	Commits    []int64       `json:"commits,omitempty"`
 	CommitTime time.Duration `json:"commit_time,omitempty"`
+	// Incomplete says that a process of the member ended in this time. CPU and Written lack what it had used since From.
+	Incomplete bool `json:"incomplete,omitempty"`
 }

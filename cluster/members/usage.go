@@ -12,6 +12,7 @@ import (
 type meter struct {
 	of     machine.Process
 	totals levers.Totals
+	alive  bool // whether the process can have used more since then
 }
 
 // Usage implements cluster.Cluster's function of this name.
@@ -20,14 +21,22 @@ func (p Processes) Usage(_ context.Context, id history.NodeID) history.Usage {
 	if err != nil {
 		return history.Usage{}
 	}
-	now, last := proc.Totals(), &p[id].meter
+	return p[id].meter.read(proc)
+}
+
+// read returns what was used since the last look. The totals of a process vanish when it ends.
+func (m *meter) read(proc machine.Process) (used history.Usage) {
+	if m.of != proc {
+		used.Incomplete = m.alive
+		*m = meter{of: proc, alive: true}
+	}
+	now := proc.Totals()
 	if now == (levers.Totals{}) {
-		return history.Usage{}
+		used.Incomplete, m.alive = used.Incomplete || m.alive, false
+		return used
 	}
-	if last.of != proc {
-		*last = meter{of: proc}
-	}
-	used := history.Usage{Memory: now.Memory, Heap: now.Heap, CPU: max(0, now.CPU-last.totals.CPU), Written: max(0, now.Written-last.totals.Written)}
-	last.totals = now
+	used.Memory, used.Heap = now.Memory, now.Heap
+	used.CPU, used.Written = max(0, now.CPU-m.totals.CPU), max(0, now.Written-m.totals.Written)
+	m.totals, m.alive = now, true
 	return used
 }

@@ -70,22 +70,24 @@ func peak(of func(Used) int64) measure {
 }
 
 // quotient is what all members used in the full seconds of the phase, divided by a count; nil = that of answered operations.
+// Operations are counted even if usage was lost, so a second with a member's incomplete usage is left out.
 func quotient(amount, count func(Used) int64) measure {
 	return func(j *Judged, f Facts) {
 		r, used := f.Recording, UsedIn(f.Recording, f.Statuses)
-		bySecond := map[int]second{}
+		bySecond, incomplete := map[int]second{}, map[int]bool{}
 		for _, u := range used {
 			s := bySecond[u.Second]
 			if s.part += amount(u); count != nil {
 				s.total += count(u)
 			} else {
 				s.total = r.Answered(latency.All, u.Second)
+				incomplete[u.Second] = incomplete[u.Second] || u.Incomplete
 			}
 			bySecond[u.Second] = s
 		}
 		var s sample
 		for _, n := range r.Seconds(j.Phase, true) {
-			if measured, ok := bySecond[n]; ok {
+			if measured, ok := bySecond[n]; ok && !incomplete[n] {
 				s.seconds = append(s.seconds, measured)
 				j.N += measured.total
 			}

@@ -75,6 +75,23 @@ func TestMembersAndRatios(t *testing.T) {
 	}
 }
 
+func TestIncompleteUsageIsLeftOut(t *testing.T) {
+	facts := compacting()
+	for _, s := range facts.Statuses {
+		if s.Node == "n1" && s.Usage.From%(2*time.Second) == 0 {
+			s.Usage.CPU, s.Usage.Written, s.Usage.Incomplete = 0, 0, true
+		}
+	}
+	for expr, want := range map[string]string{
+		"members.cpu_per_op{quiet} < 1.8ms":    "missed 2.00 ms",
+		"members.written_per_op{quiet} < 18kB": "missed 20 kB",
+	} {
+		if j := judge(t, expr, facts); fmt.Sprint(j.Verdict, " ", j.ShowValue()) != want {
+			t.Errorf("%s: %v %s (%s), want %s", expr, j.Verdict, j.ShowValue(), j.Why, want)
+		}
+	}
+}
+
 func TestWrongMembersAndRatios(t *testing.T) {
 	for expr, want := range map[string]string{
 		"members.memory.max < 2s":              `"2s" is not a size`,
