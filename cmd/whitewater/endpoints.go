@@ -55,7 +55,7 @@ func (r *running) noteUnusedEndpoints(getenv func(string) string) {
 // given is the error of a flag that is set and must not be. Spelling out its default is harmless.
 func given(cmd *cobra.Command, why string, flags ...string) error {
 	for _, name := range flags {
-		if f := cmd.Flags().Lookup(name); f != nil && f.Changed && (f.DefValue == "" || f.Value.String() != f.DefValue) {
+		if f := cmd.Flags().Lookup(name); f != nil && f.Changed && !hasDefault(f) {
 			return usagef("--%s %s", name, why)
 		}
 	}
@@ -70,6 +70,11 @@ func (r *running) useExisting(cmd *cobra.Command, e *existing.Cluster, s *scenar
 			return usagef("--allow-writes %s", why)
 		}
 		return given(cmd, why, "prefix", "quota", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "password", "password-file")
+	}
+	for _, name := range []string{"nodes", "direct"} { // even their defaults may be untrue of a running cluster
+		if typed(cmd, name) {
+			return usagef("--%s %s", name, existing.Running)
+		}
 	}
 	launching := strings.Fields("hosts kube namespace image fill maelstrom " + namesOf(without(runner.ClusterFlags, "client", "target")))
 	if !traits.Of(s.Target.Name).Has(traits.Described) {

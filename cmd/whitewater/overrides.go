@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -131,6 +132,7 @@ type overrideValue struct {
 	list             string // the names so far, if the field is a list of names
 	seconds          bool   // bare numbers are seconds
 	prefix           string // comes before the value in the field
+	differs          bool   // it was set to something other than the default
 }
 
 func (v *overrideValue) String() string { return "" }
@@ -170,9 +172,12 @@ func (v *overrideValue) Set(text string) error {
 		}
 		text = s.String()
 	}
-	if err := runner.FlagOf(v.path).Apply(scenarios.Default(), text, v.o.names); err != nil && !v.mayCompare(text) {
+	tried := scenarios.Default()
+	err := runner.FlagOf(v.path).Apply(tried, text, v.o.names)
+	if err != nil && !v.mayCompare(text) {
 		return err
 	}
+	v.differs = v.differs || err != nil || !reflect.DeepEqual(tried, scenarios.Default())
 	v.o.changes = append(v.o.changes, runner.Change{Path: v.path, Value: text, Name: v.flag})
 	return nil
 }

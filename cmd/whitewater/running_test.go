@@ -165,6 +165,16 @@ func TestRunningStore(t *testing.T) {
 	}
 }
 
+func TestRunningStoreAcceptsSpelledOutDefaults(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t, runningFile+runningDelete)
+	bench := runningBench + "--total 200 --allow-writes --endpoints " + startRunningStore(t).url
+	w.expect(0, bench+" --tls=false --net=false --keep failed --unsafe-no-fsync=false --snapshot-count 0", "already running at")
+	for _, flag := range []string{"--keep always", "--nodes 3", "--direct=false"} {
+		w.expect(64, bench+" "+flag, "cannot be used with --endpoints")
+	}
+}
+
 func TestRunningStoreThatDropsDuplicates(t *testing.T) {
 	t.Parallel()
 	for _, numbers := range []string{"{request}", "{client}-{sequence}"} {

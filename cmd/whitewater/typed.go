@@ -61,14 +61,22 @@ func typed(cmd *cobra.Command, name string) bool {
 	return f != nil && f.Changed && f.Annotations[fromVariable] == nil
 }
 
-// refuse returns an error if one of some flags is on the command line. why follows the flag's name.
+// refuse returns an error if one of some flags is on the command line, and doesn't just spell out its default. why follows the flag's name.
 func refuse(cmd *cobra.Command, why string, flags ...string) error {
 	for _, name := range flags {
-		if typed(cmd, name) {
+		if typed(cmd, name) && !hasDefault(cmd.Flags().Lookup(name)) {
 			return usagef("--%s %s", name, why)
 		}
 	}
 	return nil
+}
+
+// hasDefault reports whether a flag that was set has its default value.
+func hasDefault(f *pflag.Flag) bool {
+	if v, ok := f.Value.(*overrideValue); ok {
+		return !v.differs
+	}
+	return f.DefValue != "" && f.Value.String() == f.DefValue
 }
 
 // withhold hides flags that a command shares with others but has no use for, and has them refused with the reason.
