@@ -42,6 +42,9 @@ func (j *Judged) doubtBiases(whole Facts) {
 			largest, named = size, b
 		}
 	}
+	if j.straddles() && sum < j.Value-from { // the two bounds of a time are the wider doubt
+		return
+	}
 	unbiased := from + direction*min(sum, math.Abs(room))
 	if j.Unit == Share { // a rounding error mustn't keep it from 100 %
 		unbiased = complement(complement(unbiased))

@@ -43,7 +43,7 @@ func TestABiasOnlyExplainsWhatItCan(t *testing.T) {
 			claims.Facts{Recording: steady, Failovers: failover, LongestPause: 100 * millisecond}, "failover.max < 950ms", inconclusive, "lateness",
 		},
 		"polling isn't the machine's doing": {
-			claims.Facts{Recording: steady, Failovers: failover, Delays: lateAt(2, 2*millisecond)}, "failover.max < 1.2s", inconclusive, "may have taken only",
+			claims.Facts{Recording: steady, Failovers: failover, Delays: lateAt(20, 2*millisecond)}, "failover.max < 1.2s", inconclusive, "may have taken only",
 		},
 		"a pause at another time": {
 			claims.Facts{Recording: pausedAtFive(600*millisecond, millisecond), Failovers: failover, Delays: lateAt(5, 600*millisecond)},
