@@ -92,12 +92,21 @@ func (j *Judged) lateness(f Facts) time.Duration {
 		statistic = (*latency.Histogram).StdDev
 	}
 	sent := f.Recording.Latency(j.Op, j.Phase, latency.Send)
-	late := min(statistic(slips), statistic(j.histogram(f))-statistic(sent))
+	punctual := statistic(sent)
+	if q := j.Metric.Quantile; q > 0 && sent.Count() > 0 { // a rejected operation still wouldn't have been served in time
+		punctual = sent.Quantile(min(1, q*(1+float64(j.rejected(f))/float64(sent.Count()))))
+	}
+	late := min(statistic(slips), statistic(j.histogram(f))-punctual)
 	metByEnough := f.LongestPause.Seconds() >= (1-j.quantile())*f.Recording.Length.Seconds()
 	if metByEnough && j.Metric.Name != "stddev" {
 		return max(late, f.LongestPause)
 	}
 	return late
+}
+
+// rejected counts the claim's operations that the store has rejected.
+func (j *Judged) rejected(f Facts) int64 {
+	return max(0, f.Recording.Count(j.filter(history.Fail))-f.OwnErrors)
 }
 
 // withoutErrors returns what the figure would have been if some of its failed operations had succeeded.

@@ -17,20 +17,15 @@ func (j *Judged) proveByErrors(f Facts) {
 	if !j.final || !j.Metric.PerOp || r.Untimed || f.Withheld != "" || r.Stopped(j.Phase) > 0 {
 		return
 	}
-	due := float64(j.due(r))
-	// count leaves out the errors that Whitewater's own connections have caused.
-	count := func(outcomes ...history.Outcome) float64 {
-		return float64(max(0, r.Count(j.filter(outcomes...))-f.OwnErrors))
-	}
-	rejected := count(history.Fail)
+	due, rejected := float64(j.due(r)), float64(j.rejected(f))
 	switch {
 	case j.Metric.Unit == Duration && j.Holds(0) && j.Metric.Name != "stddev":
 		allowed := errorShare
 		if j.Metric.Quantile > 0 {
 			allowed = 1 - j.Metric.Quantile
 		}
-		// Slow operations come in bursts, so unless the rejections are a large part, the confidence interval must agree.
-		if rejected == 0 || !j.observed && 2*rejected <= allowed*due && (math.IsNaN(j.Lo) || j.Holds(j.Lo)) {
+		// Slow operations come in bursts, so unless the rejections are a large part, the confidence interval has the last word.
+		if rejected == 0 || !j.observed && 2*rejected <= allowed*due {
 			return
 		}
 		why, late := units.ShowShare(rejected/due)+" were rejected", j.lateCount(f)
@@ -44,7 +39,7 @@ func (j *Judged) proveByErrors(f Facts) {
 	case j.exceeds(rejected, errorShare*due):
 		j.prove(bounds.AtMost(0), units.ShowShare(rejected/due)+" were rejected")
 	case f.Overworked == "" && !slices.ContainsFunc(j.doubts, func(d bounds.Source) bool { return d.Cause == bounds.Machine && j.Holds(d.Hi) }):
-		if errors := count(history.Fail, history.Unknown); j.exceeds(errors, errorShare*due) {
+		if errors := float64(r.Count(j.filter(history.Fail, history.Unknown)) - f.OwnErrors); j.exceeds(errors, errorShare*due) {
 			j.prove(bounds.AtMost(0), units.ShowShare(errors/due)+" were rejected or got no response")
 		}
 	}

@@ -24,7 +24,7 @@ func (j *Judged) delayBiases(whole Facts) []bias {
 	if why := f.crowded(); why != "" && j.Unit != Share {
 		return []bias{{j.best(f), bounds.Machine, why}}
 	}
-	late := j.lateness(f)
+	late := max(0, j.lateness(f))
 	delayed := bias{j.leastHarm() - float64(late), bounds.Scope, "Whitewater's own lateness may have added " + ShowDuration(late)}
 	if f.Late != "" {
 		delayed.why = untrustworthy + f.Late

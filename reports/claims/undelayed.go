@@ -68,8 +68,7 @@ func (j *Judged) undelayed(f Facts) float64 {
 		return meanOf(j.undelayedLatencies(f))
 	}
 	// Without its delay, a rejected operation still wouldn't have been served in time.
-	rejected := wait{j.Value, max(0, f.Recording.Count(j.filter(history.Fail))-f.OwnErrors)}
-	return quantileOf(append(j.undelayedLatencies(f), rejected), j.quantile())
+	return quantileOf(append(j.undelayedLatencies(f), wait{j.Value, j.rejected(f)}), j.quantile())
 }
 
 // quantile returns the quantile of the latencies that dominate the claim's metric.
