@@ -45,6 +45,8 @@ const (
 	tailFactor = 20
 	// stallsPerRequest is how often a request may wait for a stalled disk: behind an earlier write, on the leader, and on a follower.
 	stallsPerRequest = 3
+	// shortestPause is the least lateness that is more than a few time slices, and that leaves a queue behind.
+	shortestPause = 20 * time.Millisecond
 )
 
 // heavyTraffic is the number of bytes per second from which a run may stall the disk by itself.
@@ -99,7 +101,11 @@ func (in Interval) delay(cores int) Delay {
 		diskBlame = max(0, 1-journaled*float64(in.OwnBytes)/float64(max(1, in.AllBytes)))
 	}
 	stolen := in.Stolen / time.Duration(max(1, cores))
-	d.Late = max(0, min(in.Late, d.Span-in.Own/time.Duration(max(1, cores)))) // no time is lost while the run keeps all CPUs busy
+	spare := max(0, d.Span-in.Own/time.Duration(max(1, cores))) // no time is lost while the run keeps all CPUs busy
+	d.Late, d.LongestLate = min(in.Late, spare), cmp.Or(in.LongestLate, in.Late)
+	if d.LongestLate < shortestPause { // as far as the run has used the CPUs, it has only waited for its own turn
+		d.Late, d.LongestLate = scale(d.Late, d.Share(spare)), scale(d.LongestLate, d.Share(spare))
+	}
 	// Whitewater is also late while it waits for a CPU, so those two don't add up.
 	lost := func(waited time.Duration) time.Duration {
 		return min(d.Span, scale(in.Disk, diskBlame)+max(d.Late, waited))
@@ -110,7 +116,7 @@ func (in Interval) delay(cores int) Delay {
 	d.Capacity = lost(stolen + scale(min(in.Waited, d.Span), cpuBlame))
 	d.Requests = lost(scale(stolen+min(d.Waited, in.Others), queueing))
 	d.Wakeup = d.Waited / time.Duration(max(1, in.Wakeups))
-	d.LongestSync, d.LongestLate = scale(in.LongestSync, diskBlame), cmp.Or(in.LongestLate, in.Late)
+	d.LongestSync = scale(in.LongestSync, diskBlame)
 	return d
 }
 
@@ -137,7 +143,11 @@ func (d Delay) Of(r Request) time.Duration {
 	if r.Slower <= d.Share(stallsPerRequest*(d.Stalled-d.Late)+unprobed+r.Latency) {
 		added += stallsPerRequest * d.LongestSync
 	}
-	if r.Slower <= d.Share(stallsPerRequest*max(d.Late, d.LongestLate)+r.Latency) {
+	affected := max(d.Late, d.LongestLate)
+	if d.LongestLate >= shortestPause {
+		affected *= stallsPerRequest
+	}
+	if r.Slower <= d.Share(affected+r.Latency) {
 		added += d.LongestLate
 	}
 	return min(r.Latency, added)

@@ -14,15 +14,17 @@ func TestWaitsAreBlamedOnWhoeverUsedTheMachine(t *testing.T) {
 		in              delay.Interval
 		member, stalled time.Duration
 	}{
-		"alone":                 {delay.Interval{Own: 2 * second, Waited: 3 * second, MemberWaited: second}, 0, 0},
-		"beside an equal":       {delay.Interval{Own: second, Others: second, Waited: 3 * second, MemberWaited: 800 * millisecond}, 400 * millisecond, 0},
-		"on a spare CPU":        {delay.Interval{Own: second, Others: second}, 0, 0},
-		"under a hypervisor":    {delay.Interval{Own: second, Stolen: 600 * millisecond}, 300 * millisecond, 0},
-		"suspended":             {delay.Interval{Late: 700 * millisecond}, 700 * millisecond, 700 * millisecond},
-		"late by its own work":  {delay.Interval{Own: 2 * second, Late: 700 * millisecond}, 0, 0},
-		"a stall, light writes": {delay.Interval{Disk: 500 * millisecond, OwnBytes: 5e6, AllBytes: 9e6}, 500 * millisecond, 500 * millisecond},
-		"a stall, heavy writes": {delay.Interval{Disk: 500 * millisecond, OwnBytes: 100e6, AllBytes: 150e6}, 0, 0},
-		"a stall, both heavy":   {delay.Interval{Disk: 500 * millisecond, OwnBytes: 100e6, AllBytes: 400e6}, 250 * millisecond, 250 * millisecond},
+		"alone":                   {delay.Interval{Own: 2 * second, Waited: 3 * second, MemberWaited: second}, 0, 0},
+		"beside an equal":         {delay.Interval{Own: second, Others: second, Waited: 3 * second, MemberWaited: 800 * millisecond}, 400 * millisecond, 0},
+		"on a spare CPU":          {delay.Interval{Own: second, Others: second}, 0, 0},
+		"under a hypervisor":      {delay.Interval{Own: second, Stolen: 600 * millisecond}, 300 * millisecond, 0},
+		"suspended":               {delay.Interval{Late: 700 * millisecond}, 700 * millisecond, 700 * millisecond},
+		"late by its own work":    {delay.Interval{Own: 2 * second, Late: 700 * millisecond}, 0, 0},
+		"short waits for itself":  {delay.Interval{Own: 1500 * millisecond, Late: 100 * millisecond, LongestLate: 5 * millisecond}, 25 * millisecond, 25 * millisecond},
+		"a pause beside its work": {delay.Interval{Own: 1500 * millisecond, Late: 100 * millisecond}, 100 * millisecond, 100 * millisecond},
+		"a stall, light writes":   {delay.Interval{Disk: 500 * millisecond, OwnBytes: 5e6, AllBytes: 9e6}, 500 * millisecond, 500 * millisecond},
+		"a stall, heavy writes":   {delay.Interval{Disk: 500 * millisecond, OwnBytes: 100e6, AllBytes: 150e6}, 0, 0},
+		"a stall, both heavy":     {delay.Interval{Disk: 500 * millisecond, OwnBytes: 100e6, AllBytes: 400e6}, 250 * millisecond, 250 * millisecond},
 	} {
 		r := &delay.Record{Cores: 2}
 		test.in.From, test.in.To = 5*second, 6*second
