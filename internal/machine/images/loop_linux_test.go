@@ -3,6 +3,7 @@
 package images
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"os/exec"
@@ -53,12 +54,22 @@ func newRealDisk(t *testing.T, system string) *realDisk {
 	t.Cleanup(func() { held.Close() })
 	_, err = output("losetup", "--detach", r.device) // it goes away when it is no longer open, even if the test is killed
 	must(t, err)
+	r.useStableWrites()
 	tier.Needs(t, "a kernel with "+system, syscall.Mount(r.device, r.folder, system, 0, ""))
 	t.Cleanup(func() {
 		r.closeFiles()
 		must(t, syscall.Unmount(r.folder, 0))
 	})
 	return r
+}
+
+// useStableWrites makes a write wait while the device reads its page. Otherwise, a sector may get any mix of old and new bytes, whereas the
+// model's sectors are atomic. The setting takes effect with the next mount.
+func (r *realDisk) useStableWrites() {
+	setting := "/sys/block/" + filepath.Base(r.device) + "/queue/stable_writes"
+	before, err := os.ReadFile(setting)
+	tier.Needs(r.t, "a loop device with stable writes", cmp.Or(err, os.WriteFile(setting, []byte("1"), 0)))
+	r.t.Cleanup(func() { must(r.t, os.WriteFile(setting, before, 0)) })
 }
 
 func output(program string, args ...string) (string, error) {
