@@ -49,6 +49,9 @@ func enter(args []string) error {
 			return err
 		}
 	}
+	if err := dieOfSIGTERM(); err != nil {
+		return err
+	}
 	if err := s.changeRoot(dir); err != nil {
 		return err
 	}
@@ -59,6 +62,18 @@ func enter(args []string) error {
 		return nil
 	}
 	return s.execute()
+}
+
+// dieOfSIGTERM restores the signal's default action, which package signal can't. Go's handler also ends the process, but only after several
+// yields. If the program is executed in the meantime, the signal is lost.
+func dieOfSIGTERM() error {
+	const maskBytes = 8
+	var action [4]uint64 // a struct sigaction with SIG_DFL
+	_, _, errno := syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(syscall.SIGTERM), uintptr(unsafe.Pointer(&action)), 0, maskBytes, 0, 0)
+	if errno != 0 {
+		return os.NewSyscallError("rt_sigaction", errno)
+	}
+	return nil
 }
 
 func (s *Spec) changeRoot(dir string) error {
