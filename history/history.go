@@ -73,6 +73,9 @@ func (op *Op) Conflicted() bool {
 	return lost && Request{Kind: Txn, Else: op.Request.Else}.ReadOnly()
 }
 
+// IsWrite reports whether the operation's success shows that the store accepts writes.
+func (op *Op) IsWrite() bool { return !op.Request.ReadOnly() && !op.Conflicted() }
+
 // Name is how a sentence speaks of the operation: "op 24 (get by client 0 at n1)".
 func (op *Op) Name() string {
 	if op.Node == "" {

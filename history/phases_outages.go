@@ -72,8 +72,7 @@ type service struct {
 
 func (f *outageFinder) add(op *Op) {
 	call := max(op.Call, f.reached) // during a load, one that takes longer than its timeout is added late
-	write := !op.Request.ReadOnly() && !op.Conflicted()
-	e := edge{at: max(op.Return, call+1), took: op.Return - op.Call, node: op.Node, ok: op.Result.Outcome == OK, write: write}
+	e := edge{at: max(op.Return, call+1), took: op.Return - op.Call, node: op.Node, ok: op.Result.Outcome == OK, write: op.IsWrite()}
 	f.edges = append(f.edges, e)
 	e.at, e.isCall = call, true
 	f.edges = append(f.edges, e)

@@ -55,7 +55,7 @@ func (t *lagTally) add(p *history.Piece) {
 
 // written is the revision at which a write of the load was acknowledged; 0 = it is something else.
 func written(op *history.Op) int64 {
-	if op.Stage != history.Load || op.Result.Outcome != history.OK || op.Request.ReadOnly() || op.Conflicted() || op.IsStep() {
+	if op.Stage != history.Load || op.Result.Outcome != history.OK || !op.IsWrite() || op.IsStep() {
 		return 0
 	}
 	return op.Result.Header.Revision

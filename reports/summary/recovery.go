@@ -79,7 +79,7 @@ func (t *faultTally) add(op *history.Op) {
 	if len(t.faults) == 0 {
 		return
 	}
-	write := !op.Request.ReadOnly() && !op.Conflicted()
+	write := op.IsWrite()
 	t.hasWrites = t.hasWrites || write
 	if op.Result.Outcome != history.OK {
 		return

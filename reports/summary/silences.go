@@ -84,7 +84,7 @@ type writeTally struct {
 }
 
 func (w *writeTally) addOp(op *history.Op, answered bool) {
-	if op.Request.ReadOnly() || op.Conflicted() {
+	if !op.IsWrite() {
 		return
 	}
 	if w.sent = true; answered {
