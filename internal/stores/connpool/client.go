@@ -162,11 +162,13 @@ func (w *waiter) serve() bool {
 // serveNewest hands the slot of a failed request to the newest waiting one. In an outage, the oldest is about to time out, so each
 // request would open a connection and close it at once.
 func (m *member) serveNewest() {
+	var blocked [2]bool
 	for i, w := range slices.Backward(m.waiters) {
-		if w.serve() {
+		if !blocked[w.kind] && w.serve() {
 			m.waiters = slices.Delete(m.waiters, i, i+1)
 			return
 		}
+		blocked[w.kind] = true
 	}
 }
 
