@@ -10,8 +10,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // waitAndKillGroup waits for the command, and kills what is left of its process group.
@@ -23,11 +24,7 @@ func waitAndKillGroup(cmd *exec.Cmd) error {
 
 // awaitEnd waits until the process has ended. Until cmd.Wait, it remains as a zombie, so no other process group can have its ID.
 func awaitEnd(pid int) {
-	const byPID, dontReap = 1, 0x1000000 // P_PID and WNOWAIT of waitid(2)
-	for {
-		if _, _, err := syscall.Syscall6(syscall.SYS_WAITID, byPID, uintptr(pid), 0, syscall.WEXITED|dontReap, 0, 0); err != syscall.EINTR {
-			return
-		}
+	for unix.Waitid(unix.P_PID, pid, nil, unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
 	}
 }
 

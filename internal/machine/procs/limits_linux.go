@@ -9,7 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"unsafe"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
@@ -18,7 +19,7 @@ var resources = map[levers.Resource]int{levers.Memory: syscall.RLIMIT_AS, levers
 
 // restraints are what Lift removes.
 type restraints struct {
-	before  map[levers.Resource]map[int]syscall.Rlimit // limits before Limit, by resource and PID
+	before  map[levers.Resource]map[int]unix.Rlimit // limits before Limit, by resource and PID
 	control *control
 }
 
@@ -48,15 +49,15 @@ func (r *restraints) lower(pid int, resource levers.Resource) error {
 		return err
 	}
 	if r.before == nil {
-		r.before = map[levers.Resource]map[int]syscall.Rlimit{}
+		r.before = map[levers.Resource]map[int]unix.Rlimit{}
 	}
 	if r.before[resource] == nil {
-		r.before[resource] = map[int]syscall.Rlimit{newcomer: before}
+		r.before[resource] = map[int]unix.Rlimit{newcomer: before}
 	}
 	if _, limited := r.before[resource][pid]; !limited {
 		r.before[resource][pid] = before
 	}
-	return prlimit(pid, resources[resource], &syscall.Rlimit{Cur: has, Max: before.Max}, nil)
+	return unix.Prlimit(pid, resources[resource], &unix.Rlimit{Cur: has, Max: before.Max}, nil)
 }
 
 // newcomer stands for the PID of a process that has inherited a lowered limit. Lift gives it the one that the server had.
@@ -75,7 +76,7 @@ func (p *Process) Lift() error {
 			if !known {
 				before = limits[newcomer]
 			}
-			if err := prlimit(pid, resources[resource], &before, nil); known && err != syscall.ESRCH { // it has ended
+			if err := unix.Prlimit(pid, resources[resource], &before, nil); known && err != syscall.ESRCH { // it has ended
 				errs = append(errs, err)
 			}
 		}
@@ -118,8 +119,8 @@ func (p *Process) livePIDs() ([]int, error) {
 }
 
 // readLimit returns how much a process has of a resource, and its limit.
-func readLimit(pid int, resource levers.Resource) (has uint64, limit syscall.Rlimit, err error) {
-	if err := prlimit(pid, resources[resource], nil, &limit); err != nil {
+func readLimit(pid int, resource levers.Resource) (has uint64, limit unix.Rlimit, err error) {
+	if err := unix.Prlimit(pid, resources[resource], nil, &limit); err != nil {
 		return 0, limit, err
 	}
 	if resource == levers.OpenFiles {
@@ -147,13 +148,4 @@ func firstFree(pid int) (uint64, error) {
 		free++
 	}
 	return free, err
-}
-
-// prlimit sets or reads a limit of another process.
-func prlimit(pid, resource int, set, get *syscall.Rlimit) error {
-	_, _, err := syscall.Syscall6(syscall.SYS_PRLIMIT64, uintptr(pid), uintptr(resource), uintptr(unsafe.Pointer(set)), uintptr(unsafe.Pointer(get)), 0, 0)
-	if err != 0 {
-		return err
-	}
-	return nil
 }

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -51,12 +50,12 @@ func (t *tree) release() { orphanWatchdog.release(t) }
 
 // setMark may fail, for example if the hard limit is lower. The process is then only found by its parent or its group.
 func (t *tree) setMark(pid int) {
-	_ = prlimit(pid, unix.RLIMIT_LOCKS, &syscall.Rlimit{Cur: t.mark, Max: unix.RLIM_INFINITY}, nil)
+	_ = unix.Prlimit(pid, unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: t.mark, Max: unix.RLIM_INFINITY}, nil)
 }
 
 func markOf(pid int) uint64 {
-	var limit syscall.Rlimit
-	_ = prlimit(pid, unix.RLIMIT_LOCKS, nil, &limit) // it has ended, or belongs to another user
+	var limit unix.Rlimit
+	_ = unix.Prlimit(pid, unix.RLIMIT_LOCKS, nil, &limit) // it has ended, or belongs to another user
 	return limit.Cur
 }
 
