@@ -2,17 +2,14 @@
 package footprint
 
 import (
-	"bytes"
 	"runtime"
 	"runtime/metrics"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/machine/alarm"
-	"github.com/whitewater-kv/whitewater/internal/machine/platform"
+	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -70,8 +67,7 @@ func (m *Meter) Finish(f *summary.Fidelity) {
 type gauge struct {
 	at      time.Time
 	cpu     time.Duration // of this process
-	steal   float64       // jiffies that the hypervisor gave to others
-	jiffies float64       // all of them
+	machine procs.Usage
 	pauses  *metrics.Float64Histogram
 }
 
@@ -80,8 +76,7 @@ func takeGauge() gauge {
 	if alarm.VirtualTime() {
 		return gauge{}
 	}
-	g := gauge{at: time.Now(), cpu: CPUTime()}
-	g.steal, g.jiffies = procStat()
+	g := gauge{at: time.Now(), cpu: CPUTime(), machine: procs.ReadProcessors()}
 	sample := []metrics.Sample{{Name: "/sched/pauses/total/gc:seconds"}}
 	metrics.Read(sample)
 	if sample[0].Value.Kind() == metrics.KindFloat64Histogram {
@@ -89,26 +84,6 @@ func takeGauge() gauge {
 		g.pauses = &metrics.Float64Histogram{Counts: slices.Clone(h.Counts), Buckets: slices.Clone(h.Buckets)}
 	}
 	return g
-}
-
-// procStat reads the machine's stolen and total time from Linux; zeros elsewhere.
-func procStat() (steal, total float64) {
-	data, err := platform.ReadProc("stat")
-	if err != nil {
-		return 0, 0
-	}
-	line, _, _ := bytes.Cut(data, []byte("\n"))
-	for i, field := range strings.Fields(string(line)) {
-		n, err := strconv.ParseFloat(field, 64)
-		if err != nil {
-			continue
-		}
-		total += n
-		if i == 8 {
-			steal = n
-		}
-	}
-	return steal, total
 }
 
 // cpuShare is this process's CPU time between two gauges, in cores.
@@ -119,12 +94,9 @@ func cpuShare(from, to gauge) float64 {
 	return 0
 }
 
-// stealShare is the part of the machine's time that was stolen, from 0 to 1.
+// stealShare is the part of the time that was stolen from the processors on which this process may run, from 0 to 1.
 func stealShare(from, to gauge) float64 {
-	if all := to.jiffies - from.jiffies; all > 0 {
-		return (to.steal - from.steal) / all
-	}
-	return 0
+	return float64(to.machine.Stolen-from.machine.Stolen) / float64(max(1, to.machine.All-from.machine.All))
 }
 
 // longestPause is the upper edge of the longest garbage collection pause between two gauges.
