@@ -2,7 +2,6 @@ package claims
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -23,17 +22,22 @@ const (
 	ownConnections = "the errors came from Whitewater's own connections; use fewer --clients, or raise the store's connection limit"
 )
 
-// doubtBiases adds what the figure might have been without any bias. They add up, so they are one source of doubt, named after the largest.
-func (j *Judged) doubtBiases(whole Facts) {
-	f, from := j.narrow(whole), j.leastHarm()
-	biases, room := slices.Concat(j.ownBiases(f), j.doubtClients(f)), j.best(f)-from
+// bias notes what the figure might have been without something that isn't the store's doing.
+func (j *Judged) bias(cause bounds.Cause, without float64, why string) {
+	j.biases = append(j.biases, bias{without, cause, why})
+}
+
+// addUpBiases notes what the figure might have been without any bias. They add up, so they are one source of doubt, named after the largest.
+func (j *Judged) addUpBiases(f Facts) {
+	from := j.leastHarm()
+	room := j.best(f) - from
 	if room == 0 || math.IsInf(from, 0) {
 		return
 	}
 	direction := math.Copysign(1, room)
 	var sum, largest float64
 	var named bias
-	for _, b := range append(biases, j.delayBiases(whole)...) {
+	for _, b := range j.biases {
 		size := direction * (b.without - from)
 		if size > 0 {
 			sum += size
@@ -62,19 +66,18 @@ func (j *Judged) leastHarm() float64 {
 	return j.Value
 }
 
-// ownBiases returns what the figure might have been if Whitewater had had enough CPU time and connections.
-func (j *Judged) ownBiases(f Facts) []bias {
-	biases := []bias{{j.withoutErrors(f.OwnErrors, f.Recording), bounds.Whitewater, ownConnections}}
+// doubtResources allows for a lack of CPU time or connections in Whitewater.
+func (j *Judged) doubtResources(f Facts) {
+	j.bias(bounds.Whitewater, j.withoutErrors(f.OwnErrors, f.Recording), ownConnections)
 	if f.Overworked != "" && j.Unit == Rate {
-		biases = append(biases, bias{j.best(f), bounds.Whitewater, f.Overworked})
+		j.bias(bounds.Whitewater, j.best(f), f.Overworked)
 	}
 	if f.Untrusted != "" && j.latency() {
-		biases = append(biases, bias{0, bounds.Scope, untrustworthy + f.Untrusted})
+		j.bias(bounds.Lateness, 0, untrustworthy+f.Untrusted)
 		if !f.Recording.Open { // a closed loop that is held up puts less load on the store, which may then look faster
-			j.doubt(bounds.Scope, bounds.Unlimited, untrustworthy+f.Untrusted)
+			j.doubt(bounds.Lateness, bounds.Unlimited, untrustworthy+f.Untrusted)
 		}
 	}
-	return biases
 }
 
 // lateness returns what sending requests late may have added to the claim's time. For a latency, that is at most its difference from the

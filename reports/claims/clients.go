@@ -16,11 +16,11 @@ import (
 const decisiveSilence = 1500 * time.Millisecond
 
 // doubtClients allows for operations that waited for a free client.
-func (j *Judged) doubtClients(f Facts) (biases []bias) {
+func (j *Judged) doubtClients(f Facts) {
 	r, op, phase := f.Recording, j.Op, j.Phase
 	switch {
 	case !j.Metric.PerOp && !j.Metric.Gap:
-		return nil
+		return
 	case j.Metric.Name == "unavailable.max":
 		op = latency.All
 	case j.Metric.Gap:
@@ -30,7 +30,7 @@ func (j *Judged) doubtClients(f Facts) (biases []bias) {
 	}
 	ours := f.ownWaitsShare(op, phase)
 	if ours == 0 {
-		return nil
+		return
 	}
 	without := j.Value
 	switch {
@@ -46,7 +46,7 @@ func (j *Judged) doubtClients(f Facts) (biases []bias) {
 	default:
 		j.doubt(bounds.Whitewater, j.shareWithEnoughClients(r), f.FewClients)
 	}
-	return []bias{{without, bounds.Whitewater, f.FewClients}}
+	j.bias(bounds.Whitewater, without, f.FewClients)
 }
 
 // ownWaitsShare returns the share of some operations whose waits for a client may be Whitewater's doing. Such a wait is only the store's if the

@@ -55,6 +55,7 @@ type Judged struct {
 
 	spread string        // why the interval is as wide as it is, if that isn't chance
 	basis  *bounds.Range // the measured range, if that isn't the interval
+	biases []bias
 	doubts []bounds.Source
 	proofs []bounds.Source
 }
@@ -143,7 +144,10 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.observeOutage(f)
 	if !math.IsNaN(j.Value) && !j.Metric.OfChecks {
-		j.doubtBiases(whole)
+		j.doubtResources(f)
+		j.doubtClients(f)
+		j.doubtDelays(whole)
+		j.addUpBiases(f)
 		j.doubtRatio(whole)
 		j.doubtOmission(f)
 		j.doubtScope(whole)

@@ -18,27 +18,31 @@ import (
 // MachineBusy begins the reason for a verdict that the machine may explain.
 const MachineBusy = "the machine was busy: "
 
-// delayBiases returns what the figure might have been if the machine had kept neither the members nor Whitewater waiting.
-func (j *Judged) delayBiases(whole Facts) []bias {
+// doubtDelays allows for the time in which the machine has kept the members or Whitewater waiting.
+func (j *Judged) doubtDelays(whole Facts) {
 	f := j.narrow(whole)
 	if why := f.crowded(); why != "" && j.Unit != Share {
-		return []bias{{j.best(f), bounds.Machine, why}}
+		j.bias(bounds.Machine, j.best(f), why)
+		return
 	}
 	late := max(0, j.lateness(f))
-	delayed := bias{j.leastHarm() - float64(late), bounds.Scope, "Whitewater's own lateness may have added " + ShowDuration(late)}
+	punctual, whyLate := j.leastHarm()-float64(late), "Whitewater's own lateness may have added "+ShowDuration(late)
 	if f.Late != "" {
-		delayed.why = untrustworthy + f.Late
+		whyLate = untrustworthy + f.Late
 	}
 	if f.Delays == nil {
-		return []bias{delayed}
+		j.bias(bounds.Lateness, punctual, whyLate)
+		return
 	}
 	why := MachineBusy + DescribeDelay(delayOfLoad(whole))
 	onlyErrorsCount := j.Metric.Name == "sustained" && j.Holds(j.Value)
 	// The machine's record has that lateness, too, so only the larger of the two counts.
-	if undelayed := j.undelayed(f); !onlyErrorsCount && (late == 0 || undelayed < delayed.without) {
-		delayed = bias{undelayed, bounds.Machine, why}
+	if undelayed := j.undelayed(f); !onlyErrorsCount && (late == 0 || undelayed < punctual) {
+		j.bias(bounds.Machine, undelayed, why)
+	} else {
+		j.bias(bounds.Lateness, punctual, whyLate)
 	}
-	return []bias{delayed, {j.withoutErrors(j.stalledTimeouts(f), f.Recording), bounds.Machine, why}}
+	j.bias(bounds.Machine, j.withoutErrors(j.stalledTimeouts(f), f.Recording), why)
 }
 
 // crowded returns the reason if other programs may explain any delay, or "".
