@@ -13,13 +13,13 @@ import (
 // This file chooses a claim's confidence interval, and says how much longer a run would narrow it enough.
 
 // estimate measures a statistic of a phase's seconds, with its interval.
-func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
-	j.Value = statistic(s.once())
+func (j *Judged) estimate(s sample, statistic func(sample) float64) {
+	j.Value = statistic(s)
 	if j.observed {
 		j.exactly(j.Value)
 		return
 	}
-	if j.tooShort(len(s.seconds)) {
+	if j.tooShort(len(s)) {
 		return
 	}
 	j.Lo, j.Hi = j.interval(s, statistic)
@@ -30,8 +30,8 @@ func (j *Judged) estimate(s sample, statistic func([]int64) float64) {
 
 // interval returns the confidence interval by which the claim is judged. Two or three batches give so wide an interval that it often
 // contains a distant limit. More batches then decide: they are more strongly correlated, for which the distance makes up.
-func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi float64) {
-	lo, hi = s.interval(statistic, parts(len(s.seconds)))
+func (j *Judged) interval(s sample, statistic func(sample) float64) (lo, hi float64) {
+	lo, hi = s.interval(statistic, parts(len(s)))
 	if j.final && j.Holds(lo) != j.Holds(hi) {
 		if best, missed := j.missedThroughout(s, statistic); missed && j.Holds(0) {
 			return best, hi
@@ -40,19 +40,19 @@ func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi flo
 		}
 	}
 	margin := clearMargin
-	if len(s.seconds) < veryShort {
+	if len(s) < veryShort {
 		margin = 2
 	}
 	distant := j.Value >= margin*j.Limit || j.Limit >= margin*j.Value
 	if !j.final || !distant || j.Holds(lo) == j.Holds(hi) {
 		return lo, hi
 	}
-	if low, high := s.interval(statistic, min(len(s.seconds), mostParts)); !math.IsNaN(low) && j.Holds(low) == j.Holds(high) {
+	if low, high := s.interval(statistic, min(len(s), mostParts)); !math.IsNaN(low) && j.Holds(low) == j.Holds(high) {
 		return low, high
 	}
 	if j.Metric.Quantile > 0 && j.Holds(0) && !j.Holds(j.Value) { // batches that are even slower must not lower the bound
-		capped := func(weights []int64) float64 { return min(statistic(weights), j.Value) }
-		if low, _ := s.interval(capped, min(len(s.seconds), mostParts)); !math.IsNaN(low) && !j.Holds(low) {
+		capped := func(batch sample) float64 { return min(statistic(batch), j.Value) }
+		if low, _ := s.interval(capped, min(len(s), mostParts)); !math.IsNaN(low) && !j.Holds(low) {
 			return low, hi
 		}
 	}
@@ -61,8 +61,8 @@ func (j *Judged) interval(s sample, statistic func([]int64) float64) (lo, hi flo
 
 // missedThroughout reports whether even the best of many short batches misses the claim, and returns a bound for the true value. Unlike
 // Student's interval, that doesn't get wider if some batches get worse.
-func (j *Judged) missedThroughout(s sample, statistic func([]int64) float64) (bound float64, missed bool) {
-	if len(s.seconds) < mostParts {
+func (j *Judged) missedThroughout(s sample, statistic func(sample) float64) (bound float64, missed bool) {
+	if len(s) < mostParts {
 		return 0, false
 	}
 	batches := s.batches(statistic, mostParts)
@@ -103,8 +103,8 @@ func (j *Judged) tooShort(seconds int) bool {
 
 // longer estimates how much more of the phase would narrow the interval to one side. The standard error falls with the square root of
 // the time, and the interval also reaches fewer standard errors far once the phase has more parts.
-func (j *Judged) longer(s sample, statistic func([]int64) float64) {
-	seconds := len(s.seconds)
+func (j *Judged) longer(s sample, statistic func(sample) float64) {
+	seconds := len(s)
 	batches := min(seconds, mostParts) // two or three would estimate the standard error poorly
 	lo, hi := s.interval(statistic, batches)
 	reach, distance := hi-j.Value, math.Abs(j.Value-j.Limit)

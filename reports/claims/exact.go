@@ -11,16 +11,13 @@ import (
 )
 
 func (j *Judged) span(longest func(string) (time.Duration, bool), nothing string) {
-	if longest == nil {
-		j.unknown("%s", nothing)
-		return
+	if longest != nil {
+		if d, ok := longest(j.Phase); ok {
+			j.exactly(float64(d))
+			return
+		}
 	}
-	d, ok := longest(j.Phase)
-	if !ok {
-		j.unknown("%s", nothing)
-		return
-	}
-	j.exactly(float64(d))
+	j.unknown("%s", nothing)
 }
 
 func (j *Judged) distribution(h *latency.Histogram, nothing string) {

@@ -38,11 +38,10 @@ func parts(seconds int) int {
 	return max(3, min(mostParts, seconds/partAtMin))
 }
 
-// interval is the confidence interval of a statistic of the sample's seconds, from k parts. Where the parts have nothing to compare, it
+// interval is the confidence interval of a statistic of the sample, from k parts. Where the parts have nothing to compare, it
 // is NaN; above a value that is not known (+Inf) there is no bound.
-func (s sample) interval(statistic func(weights []int64) float64, k int) (lo, hi float64) {
-	of := s.batches(statistic, k)
-	value := statistic(s.once())
+func (s sample) interval(statistic func(sample) float64, k int) (lo, hi float64) {
+	of, value := s.batches(statistic, k), statistic(s)
 	switch {
 	case len(of) < 2 || math.IsNaN(value):
 		return math.NaN(), math.NaN()
@@ -57,15 +56,9 @@ func (s sample) interval(statistic func(weights []int64) float64, k int) (lo, hi
 }
 
 // batches returns the statistic of each of k parts of the sample that has one.
-func (s sample) batches(statistic func(weights []int64) float64, k int) (of []float64) {
-	n := len(s.seconds)
-	weights := make([]int64, n)
+func (s sample) batches(statistic func(sample) float64, k int) (of []float64) {
 	for i := range k {
-		clear(weights)
-		for j := i * n / k; j < (i+1)*n/k; j++ {
-			weights[j] = 1
-		}
-		if v := statistic(weights); !math.IsNaN(v) {
+		if v := statistic(s[i*len(s)/k : (i+1)*len(s)/k]); !math.IsNaN(v) {
 			of = append(of, v)
 		}
 	}
@@ -96,28 +89,28 @@ type wait struct {
 	count int64
 }
 
-// sample is a phase's seconds, ready to be weighed.
-type sample struct{ seconds []second }
+// sample is the seconds of a phase, or of a part of it.
+type sample []second
 
 // latencies gathers a phase's latencies second by second. An operation without an answer took as long as its client
 // waited, and one that was refused is left out; or, at the most, both took for ever.
 func latencies(r *latency.Recording, f latency.Filter, atMost bool) sample {
 	at := places(r, f.Phase)
-	s := sample{seconds: make([]second, len(at))}
+	s := make(sample, len(at))
 	f.Outcomes = latency.Every
 	for i := range r.Slices {
 		slice := &r.Slices[i]
 		if !f.Match(slice) || slice.Outcome == history.Fail && !atMost {
 			continue
 		}
-		if sec := &s.seconds[at[slice.Second]]; slice.Outcome != history.OK && atMost {
+		if sec := &s[at[slice.Second]]; slice.Outcome != history.OK && atMost {
 			sec.others = append(sec.others, wait{math.Inf(1), slice.Count})
 		} else {
 			sec.measured = append(sec.measured, slice)
 		}
 	}
 	r.EachUnsent(f, func(of int, waited time.Duration, count int64) {
-		ns, sec := float64(waited), &s.seconds[at[of]]
+		ns, sec := float64(waited), &s[at[of]]
 		if atMost {
 			ns = math.Inf(1)
 		}
@@ -129,17 +122,17 @@ func latencies(r *latency.Recording, f latency.Filter, atMost bool) sample {
 // counts gathers how many operations a phase's seconds had, and how many of them are in part. The unsent ones count for both.
 func counts(r *latency.Recording, whole, part latency.Filter, unsent map[int]int64) sample {
 	at := places(r, whole.Phase)
-	s := sample{seconds: make([]second, len(at))}
+	s := make(sample, len(at))
 	for n, count := range unsent {
-		s.seconds[at[n]] = second{total: count, part: count}
+		s[at[n]] = second{total: count, part: count}
 	}
 	for i := range r.Slices {
 		slice := &r.Slices[i]
 		if whole.Match(slice) {
-			s.seconds[at[slice.Second]].total += slice.Count
+			s[at[slice.Second]].total += slice.Count
 		}
 		if part.Match(slice) {
-			s.seconds[at[slice.Second]].part += slice.Count
+			s[at[slice.Second]].part += slice.Count
 		}
 	}
 	return s
@@ -162,9 +155,9 @@ func places(r *latency.Recording, phase string) map[int]int {
 	return at
 }
 
-// quantile is the q-quantile of the seconds, each taken as often as its weight says; NaN if there is none.
-func (s sample) quantile(q float64) func(weights []int64) float64 {
-	return func(weights []int64) float64 { return quantileOf(s.waits(weights), q) }
+// quantile returns the statistic that is the q-quantile of a sample's latencies; NaN if there is none.
+func quantile(q float64) func(sample) float64 {
+	return func(s sample) float64 { return quantileOf(s.waits(), q) }
 }
 
 // sortWaits sorts latencies in ascending order, and returns how many operations had them.
@@ -186,8 +179,8 @@ func quantileOf(waits []wait, q float64) float64 {
 	return math.NaN()
 }
 
-// average is the mean latency of the seconds, each taken as often as its weight says; NaN if there is none.
-func (s sample) average(weights []int64) float64 { return meanOf(s.waits(weights)) }
+// average is the mean latency; NaN if there is none.
+func (s sample) average() float64 { return meanOf(s.waits()) }
 
 func meanOf(waits []wait) float64 {
 	var sum, count float64
@@ -198,37 +191,32 @@ func meanOf(waits []wait) float64 {
 	return sum / count
 }
 
-func (s sample) waits(weights []int64) (waits []wait) {
+func (s sample) waits() (waits []wait) {
 	var measured []*latency.Slice
-	for i, w := range weights {
-		for range w {
-			measured, waits = append(measured, s.seconds[i].measured...), append(waits, s.seconds[i].others...)
-		}
+	for _, sec := range s {
+		measured, waits = append(measured, sec.measured...), append(waits, sec.others...)
 	}
 	latency.Buckets(measured, latency.Due, func(ns, count int64) { waits = append(waits, wait{float64(ns), count}) })
 	return waits
 }
 
-// mean is the average per second; share is the part of the whole.
-func (s sample) mean(weights []int64) float64 {
-	var sum, n float64
-	for i, w := range weights {
-		sum += float64(w * s.seconds[i].total)
-		n += float64(w)
+// sums adds up the counts of all seconds.
+func (s sample) sums() (part, total float64) {
+	for _, sec := range s {
+		part += float64(sec.part)
+		total += float64(sec.total)
 	}
-	return sum / n
+	return part, total
 }
 
-func (s sample) share(weights []int64) float64 {
-	var part, total float64
-	for i, w := range weights {
-		part += float64(w * s.seconds[i].part)
-		total += float64(w * s.seconds[i].total)
-	}
-	if total == 0 {
-		return 0
-	}
-	return part / total
+// mean is the average per second.
+func (s sample) mean() float64 {
+	_, total := s.sums()
+	return total / float64(len(s))
 }
 
-func (s sample) once() []int64 { return slices.Repeat([]int64{1}, len(s.seconds)) }
+// share is the part of the whole; 0 if there is none.
+func (s sample) share() float64 {
+	part, total := s.sums()
+	return part / max(1, total)
+}

@@ -133,9 +133,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.doubt(bounds.Whitewater, bounds.Unlimited, f.Withheld)
 	}
 	switch {
-	case c.Metric.Name == "checks":
-		j.checks(f.Checks)
-	case f.Recording.Untimed:
+	case f.Recording.Untimed && c.Metric.Name != "checks":
 		j.unknown("the history has no timestamps")
 	case c.Unit == Ratio:
 		j.ratio(whole)

@@ -88,7 +88,7 @@ func quotient(amount, count func(Used) int64) measure {
 		var s sample
 		for _, n := range r.Seconds(j.Phase, true) {
 			if measured, ok := bySecond[n]; ok && !incomplete[n] {
-				s.seconds = append(s.seconds, measured)
+				s = append(s, measured)
 				j.N += measured.total
 			}
 		}
@@ -96,11 +96,9 @@ func quotient(amount, count func(Used) int64) measure {
 			j.unmeasured()
 			return
 		}
-		j.estimate(s, func(weights []int64) float64 {
-			for i, w := range weights {
-				if w > 0 && s.seconds[i].total > 0 {
-					return s.share(weights)
-				}
+		j.estimate(s, func(batch sample) float64 {
+			if part, total := batch.sums(); total > 0 {
+				return part / total
 			}
 			return math.NaN() // nothing to divide by
 		})

@@ -48,21 +48,21 @@ func (j *Judged) percentile(f Facts) {
 	}
 	s := latencies(r, j.filter(), false)
 	if tail := float64(j.N) * (1 - q); !h.Supports(q) {
-		j.Value, j.unsupported = s.quantile(q)(s.once()), true
+		j.Value, j.unsupported = quantileOf(s.waits(), q), true
 		j.lackSamples("%d samples are too few for %s", j.N, j.Metric.Name)
-		j.wait(float64(len(s.seconds)) * (latency.LeastBeyond/tail - 1))
+		j.wait(float64(len(s)) * (latency.LeastBeyond/tail - 1))
 		return
 	}
-	if j.estimate(s, s.quantile(q)); math.IsNaN(j.Lo) {
+	if j.estimate(s, quantile(q)); math.IsNaN(j.Lo) {
 		return
 	}
-	j.Lo = max(j.Lo, s.quantile(surely(q))(s.once()))
+	j.Lo = max(j.Lo, quantileOf(s.waits(), surely(q)))
 	if j.served(r) < 1 {
 		most := latencies(r, j.filter(), true)
 		if j.observed {
-			j.Hi = most.quantile(q)(most.once())
+			j.Hi = quantileOf(most.waits(), q)
 		} else {
-			_, j.Hi = j.interval(most, most.quantile(q))
+			_, j.Hi = j.interval(most, quantile(q))
 		}
 	}
 	if j.observed || math.IsInf(j.Hi, 1) {
@@ -104,10 +104,10 @@ func (j *Judged) unserved(r *latency.Recording) {
 // rate is of answers, whenever the operations were due: what a store works off of a backlog counts.
 func (j *Judged) rate(f Facts) {
 	r := f.Recording
-	s := sample{}
+	var s sample
 	for _, n := range r.Seconds(j.Phase, true) {
 		answered := r.Answered(j.Op, n)
-		s.seconds = append(s.seconds, second{total: answered})
+		s = append(s, second{total: answered})
 		j.N += answered
 	}
 	switch {
@@ -117,11 +117,11 @@ func (j *Judged) rate(f Facts) {
 	case j.observed && j.Sign != "==": // for "== 0/s", answers that were in flight when the phase began don't count
 		j.exactly(r.Rate(j.Op, j.Phase))
 		j.allowForDraw(f)
-	case len(s.seconds) == 0:
+	case len(s) == 0:
 		j.lackSeconds("less than a second was measured in %s", j.place())
 		return
 	default:
-		j.estimate(s, s.mean)
+		j.estimate(s, sample.mean)
 	}
 	if j.valueOnly() {
 		return
@@ -129,7 +129,7 @@ func (j *Judged) rate(f Facts) {
 	if r.Open && !j.Holds(j.Value) {
 		j.explainMissedRate(f)
 	}
-	if j.straddles() && len(s.seconds) >= Block && j.neverReached(r) {
+	if j.straddles() && len(s) >= Block && j.neverReached(r) {
 		j.restOn(bounds.Exactly(j.Value))
 	}
 	if !j.Holds(j.Lo) || !j.Holds(j.Hi) {
@@ -178,7 +178,7 @@ func (j *Judged) mean(f Facts) {
 		return
 	}
 	s := latencies(r, j.filter(), false)
-	j.estimate(s, s.average)
+	j.estimate(s, sample.average)
 	if math.IsNaN(j.Lo) || !j.AtLeast && j.served(r) >= 1-errorShare {
 		return
 	}

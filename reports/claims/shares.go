@@ -61,7 +61,7 @@ func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
 		}
 	default:
 		s := counts(r, whole, part, unsent)
-		j.estimate(s, s.share)
+		j.estimate(s, sample.share)
 		if !math.IsNaN(j.Lo) {
 			j.boundShare(float64(seen))
 		}

@@ -110,7 +110,7 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 	for i, number := range numbers {
 		due := r.Start + time.Duration(number)*time.Second
 		brief := f.Delays.During(due-drainTime, due+step+drainTime)
-		waits := sample{s.seconds[i : i+1]}.waits([]int64{1})
+		waits := s[i : i+1].waits()
 		all, slower := sortWaits(waits), int64(0)
 		for _, w := range slices.Backward(waits) {
 			took, d := time.Duration(w.ns), brief
@@ -137,7 +137,7 @@ func queuedByMachine(f Facts, numbers []int, s sample) []time.Duration {
 		return queued
 	}
 	fastest, unqueued := make([]time.Duration, len(numbers)), time.Duration(math.MaxInt64)
-	for i, second := range s.seconds {
+	for i, second := range s {
 		if fastest[i] = second.fastest(); fastest[i] > 0 {
 			unqueued = min(unqueued, fastest[i])
 		}
