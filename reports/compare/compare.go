@@ -134,8 +134,7 @@ func (c *Comparison) conclude() {
 	case len(worse) > 0:
 		c.Exit, c.Reason = summary.ExitClaim, c.blame(worse)
 	case len(c.Base) < LeastRuns || len(c.New) < LeastRuns:
-		c.Exit = summary.ExitUnknown
-		c.Reason = fmt.Sprintf("each side needs %d runs, and there are %d and %d", LeastRuns, len(c.Base), len(c.New))
+		c.Exit, c.Reason = summary.ExitUnknown, tooFewRuns(len(c.Base), len(c.New))
 	case len(c.Rows) == 0:
 		c.Exit, c.Reason = summary.ExitUnknown, "nothing was measured on both sides"
 	case c.Counted():

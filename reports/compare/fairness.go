@@ -92,12 +92,8 @@ func byStore(runs []Run) map[string][]Run {
 
 // describe lists the known values of a condition among the runs of one store.
 func (c condition) describe(runs []Run) string {
-	values := map[string]bool{}
-	for _, r := range runs {
-		values[c.value(r)] = true
-	}
-	delete(values, "")
-	return strings.Join(slices.Sorted(maps.Keys(values)), " or ")
+	known := slices.DeleteFunc(distinctOf(runs, c.value), func(value string) bool { return value == "" })
+	return strings.Join(known, " or ")
 }
 
 func readConsistency(r Run) string {

@@ -107,11 +107,9 @@ func (m metric) decides() bool { return m.isSpeed() || m.Negligible > 0 || m.cla
 // metricsOf returns those that get a row: p50, p99, the mean, and the rate of each operation in each phase, the error rate, those of the
 // whole cluster, and those that the scenario's claims are about.
 func metricsOf(base, other []Run) (all []metric) {
-	ops := map[string]bool{}
+	ops := map[string]summary.LatencySet{}
 	for _, r := range slices.Concat(base, other) {
-		for op := range r.Document.Latency {
-			ops[op] = true
-		}
+		maps.Copy(ops, r.Document.Latency)
 	}
 	for _, op := range slices.Sorted(maps.Keys(ops)) {
 		worked := !slices.ContainsFunc(base, func(r Run) bool { return r.Document.Ops[op].OK == 0 })

@@ -105,16 +105,13 @@ type baselineLine struct {
 
 // WriteBaseline writes runs as a baseline, for a CI job to compare with: a verdict a line.
 func WriteBaseline(w io.Writer, runs []Run) error {
+	lines := json.NewEncoder(w)
 	for _, r := range runs {
 		line := baselineLine{Document: r.Document, Settings: r.Settings}
 		if r.Profile != nil {
 			line.Profile = r.Profile.Coarse().Encode()
 		}
-		data, err := json.Marshal(line)
-		if err != nil {
-			return fmt.Errorf("encode baseline: %w", err)
-		}
-		if _, err := w.Write(append(data, '\n')); err != nil {
+		if err := lines.Encode(line); err != nil {
 			return fmt.Errorf("write baseline: %w", err)
 		}
 	}
@@ -286,17 +283,17 @@ func lowerBounds(runs []Run) (all []string) {
 }
 
 func phases(d summary.Document) string {
-	var all []string
-	for _, set := range d.Latency {
-		all = append(all, set.Phase)
-	}
-	slices.Sort(all)
-	return strings.Join(slices.Compact(all), "+")
+	return strings.Join(distinctOf(slices.Collect(maps.Values(d.Latency)), func(set summary.LatencySet) string { return set.Phase }), "+")
 }
 
-func distinct(runs []Run, of func(summary.Document) string) (values []string) {
-	for _, r := range runs {
-		values = append(values, of(r.Document))
+func distinct(runs []Run, of func(summary.Document) string) []string {
+	return distinctOf(runs, func(r Run) string { return of(r.Document) })
+}
+
+// distinctOf returns the values that some items have, sorted.
+func distinctOf[T any](items []T, valueOf func(T) string) (values []string) {
+	for _, item := range items {
+		values = append(values, valueOf(item))
 	}
 	slices.Sort(values)
 	return slices.Compact(values)

@@ -63,9 +63,6 @@ func settingsOf(runs []Run) (all []map[string]string) {
 
 // valuesOf lists the values of a field.
 func valuesOf(all []map[string]string, path string) string {
-	values := map[string]bool{}
-	for _, settings := range all {
-		values[cmp.Or(settings[path], "not set")] = true
-	}
-	return strings.Join(slices.Sorted(maps.Keys(values)), " or ")
+	value := func(settings map[string]string) string { return cmp.Or(settings[path], "not set") }
+	return strings.Join(distinctOf(all, value), " or ")
 }
