@@ -60,8 +60,8 @@ func (s *Summary) crowded() string {
 
 // Busy says how the machine has delayed the load, if that is enough to show in its figures or to decide a claim; otherwise "".
 func (s *Summary) Busy() string {
-	if s.delays == nil || s.crowded() != "" {
-		return s.crowded()
+	if crowded := s.crowded(); crowded != "" || s.delays == nil {
+		return crowded
 	}
 	d := s.delayOfLoad()
 	if waitedShare(d) <= waitLimit && stalledShare(d) <= stallLimit && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Busy }) {

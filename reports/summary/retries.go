@@ -1,10 +1,7 @@
 package summary
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -43,12 +40,8 @@ func (t *retryTally) add(op *history.Op) {
 }
 
 func (t *retryTally) line(m *history.Meta) RetriesLine {
-	line := RetriesLine{Operations: t.operations, Attempts: t.attempts, Unmeasured: m.UnmeasuredRetries}
-	if len(t.reasons) > 0 {
-		reason := slices.MaxFunc(slices.Sorted(maps.Keys(t.reasons)), func(a, b string) int { return cmp.Compare(t.reasons[a], t.reasons[b]) })
-		line.Reason = Clip(strings.TrimPrefix(reason, history.Unsent), 60)
-	}
-	return line
+	reason := Clip(strings.TrimPrefix(mostCommon(t.reasons), history.Unsent), 60)
+	return RetriesLine{Operations: t.operations, Attempts: t.attempts, Reason: reason, Unmeasured: m.UnmeasuredRetries}
 }
 
 func (r RetriesLine) parts() (parts []string) {

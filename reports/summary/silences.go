@@ -56,9 +56,7 @@ func (s *silences) measure(gap Span, phases []history.Phase) {
 	if s.inPhase == nil {
 		s.inPhase = map[string]Span{}
 	}
-	if gap.Length() > s.longest.Length() {
-		s.longest = gap
-	}
+	s.longest = longer(s.longest, gap)
 	for _, p := range history.PhasesFrom(phases, gap.From) {
 		if p.From > gap.To {
 			break
