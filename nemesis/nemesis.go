@@ -273,13 +273,18 @@ func (f *Fault) ImpossibleOn(c *cluster.Cluster) error {
 
 // each calls do for all nodes at the same time and joins the errors.
 func each(nodes []history.NodeID, do func(history.NodeID) error) error {
-	errs := make([]error, len(nodes))
+	return errors.Join(askEach(nodes, do)...)
+}
+
+// askEach calls ask for all values at the same time, and returns the answers in their order.
+func askEach[T, A any](all []T, ask func(T) A) []A {
+	answers := make([]A, len(all))
 	var wg sync.WaitGroup
-	for i, n := range nodes {
-		wg.Go(func() { errs[i] = do(n) })
+	for i, value := range all {
+		wg.Go(func() { answers[i] = ask(value) })
 	}
 	wg.Wait()
-	return errors.Join(errs...)
+	return answers
 }
 
 // others returns those of all nodes that aren't among some.

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -60,13 +59,7 @@ var packets = Fault{
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		hit.Count.Store(disturbed(c, hit))
 		set := func(d cluster.Disturbance) error { // at the same time: in a cluster of machines, each change may take seconds
-			links := packetLinks(hit)
-			errs := make([]error, len(links))
-			var wg sync.WaitGroup
-			for i, l := range links {
-				wg.Go(func() { errs[i] = c.Packets.Disturb(l.from, l.to, d) })
-			}
-			wg.Wait()
+			errs := askEach(packetLinks(hit), func(l link) error { return c.Packets.Disturb(l.from, l.to, d) })
 			return errors.Join(slices.CompactFunc(errs, alike)...)
 		}
 		return func(context.Context) error { return set(cluster.Disturbance{}) }, set(disturbanceOf(hit.Shape))

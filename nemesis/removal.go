@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -134,12 +133,7 @@ func leavers(hit Hit) []history.NodeID {
 // proposeAll asks one member for all removals concurrently, notes its answers, and returns how many it has accepted.
 func proposeAll(ctx context.Context, proposer cluster.Proposer, hit Hit, addressee history.NodeID) (accepted int) {
 	nodes := leavers(hit)
-	answers := make([]error, len(nodes))
-	var asking sync.WaitGroup
-	for i, n := range nodes {
-		asking.Go(func() { answers[i] = proposer.ProposeRemoval(ctx, addressee, n) })
-	}
-	asking.Wait()
+	answers := askEach(nodes, func(n history.NodeID) error { return proposer.ProposeRemoval(ctx, addressee, n) })
 	for i, n := range nodes {
 		if answers[i] != nil {
 			hit.say("%s didn't accept the removal of %s at once: %v", addressee, n, answers[i])

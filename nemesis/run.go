@@ -494,12 +494,7 @@ func findLeader(ctx context.Context, c *cluster.Cluster) (leader history.NodeID,
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	statuses := make([]history.Status, len(c.Nodes))
-	var wg sync.WaitGroup
-	for i, n := range c.Nodes {
-		wg.Go(func() { statuses[i] = c.Status(ctx, n) })
-	}
-	wg.Wait()
+	statuses := askEach(c.Nodes, func(n history.NodeID) history.Status { return c.Status(ctx, n) })
 	followers := map[history.NodeID]int{} // without terms, they tell a new leader from one that is cut off
 	for _, s := range statuses {
 		if s.Up && s.Leader != "" {
