@@ -236,10 +236,8 @@ func (x *course) do(ctx context.Context, in *instruction) error {
 	var err error
 	switch in.verb {
 	case write:
-		for !x.ask(ctx, node, true) {
-			if err := sleep.For(ctx, verifyEvery); err != nil {
-				return fmt.Errorf("%s: no write was acknowledged", in.text)
-			}
+		if sleep.Until(ctx, verifyEvery, func() bool { return x.ask(ctx, node, true) }) != nil {
+			return fmt.Errorf("%s: no write was acknowledged", in.text)
 		}
 	case read:
 		x.reads.Go(func() {

@@ -171,10 +171,9 @@ func revive(ctx context.Context, c *cluster.Cluster, hit Hit, survivors []histor
 	waiting, cancel := context.WithTimeout(ctx, min(revivePatience*history.Tempo(c.ElectionTimeout), healTimeout/2))
 	defer cancel()
 	err := each(survivors, func(n history.NodeID) error {
-		for c.Status != nil && !c.Status(waiting, n).Up || !hit.serves(waiting, n) {
-			if sleep.For(waiting, askEvery) != nil {
-				return restartUnserving(ctx, c, hit, n)
-			}
+		serves := func() bool { return (c.Status == nil || c.Status(waiting, n).Up) && hit.serves(waiting, n) }
+		if sleep.Until(waiting, askEvery, serves) != nil {
+			return restartUnserving(ctx, c, hit, n)
 		}
 		return nil
 	})

@@ -50,10 +50,8 @@ func (x snapshots) Restore(ctx context.Context, leader history.NodeID) error {
 			return err
 		}
 	}
-	for x.s.disagreement(ctx) != "" {
-		if sleep.For(ctx, askAgain) != nil {
-			return fmt.Errorf("the members with the snapshot's data: %s", x.s.disagreement(ctx))
-		}
+	if sleep.Until(ctx, askAgain, func() bool { return x.s.disagreement(ctx) == "" }) != nil {
+		return fmt.Errorf("the members with the snapshot's data: %s", x.s.disagreement(ctx))
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/ports"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 )
 
 // AddressesFile has the members' addresses in a run that checks power cuts. Many stores keep these in their data, so a launch in a folder
@@ -23,11 +24,7 @@ const AddressesFile = "addresses.json"
 // reserveAll chooses the ports of all members.
 func (r *system) reserveAll(ctx context.Context, all []*members.Member) error {
 	path, known := filepath.Join(r.spec.Dir, AddressesFile), map[history.NodeID]map[string]string{}
-	data, err := os.ReadFile(path)
-	if err == nil {
-		err = json.Unmarshal(data, &known)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := jsonfile.Read(path, &known); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
 	chosen := map[history.NodeID]map[string]string{}
@@ -41,7 +38,7 @@ func (r *system) reserveAll(ctx context.Context, all []*members.Member) error {
 	if r.spec.Written == nil {
 		return nil
 	}
-	data, _ = json.Marshal(chosen) // it can't fail
+	data, _ := json.Marshal(chosen) // it can't fail
 	if err := os.WriteFile(path, append(data, '\n'), 0o644); err != nil {
 		return members.Environment("record the members' addresses", err)
 	}
