@@ -129,9 +129,7 @@ func (g *guest) next(last history.Op) (history.Request, bool) {
 	if last.Request.Kind == history.Grant && ok(last) {
 		// The superuser attaches the lease to a key that nobody may write, so nobody may use the lease either.
 		g.lease = last.Result.Lease
-		req := put(fmt.Sprintf("%slease-%d", area(0), g.lease), g.values.next())
-		req.Lease = g.lease
-		return req, true
+		return putLeased(fmt.Sprintf("%slease-%d", area(0), g.lease), g.values.next(), g.lease), true
 	}
 	req := g.request()
 	switch req.Kind {
@@ -255,9 +253,7 @@ func (g *guest) leased(key string) history.Request {
 	case n == 1:
 		return history.Request{Kind: history.TimeToLive, Lease: g.lease}
 	}
-	req := put(key, g.values.next())
-	req.Lease = g.lease
-	return req
+	return putLeased(key, g.values.next(), g.lease)
 }
 
 // administrator changes users and roles, one at a time. It also works as a guest.

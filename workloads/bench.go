@@ -300,9 +300,8 @@ func (g *benchmark) expiring() history.Request {
 		return history.Request{Kind: history.Grant, TTL: g.TTL, Step: true}
 	}
 	number := int(g.shared.fresh.Add(1))*max(g.Parts, 1) + g.Part
-	req := put(numbered(benchPrefix+"l", number, g.KeySize-len(benchPrefix)-1), g.values.next())
-	req.Lease = g.last.Result.Lease
-	return req
+	key := numbered(benchPrefix+"l", number, g.KeySize-len(benchPrefix)-1)
+	return putLeased(key, g.values.next(), g.last.Result.Lease)
 }
 
 func (g *benchmark) keepalive() history.Request {

@@ -117,9 +117,7 @@ func (g *apiServer) event() history.Request {
 	g.events++
 	g.number++
 	key := numbered(events, g.number*MaxWorkers+g.values.worker, 8)
-	write := put(key, g.values.next())
-	write.Lease = g.lease
-	return g.guarded(key, write)
+	return g.guarded(key, putLeased(key, g.values.next(), g.lease))
 }
 
 // learn remembers the objects in the last answer, and prepares the next page of a list.

@@ -161,9 +161,7 @@ func (g *kv) leased(kind string) history.Request {
 		g.lease = 0
 		return history.Request{Kind: history.Revoke, Lease: lease}
 	}
-	req := put(g.key(), g.values.next())
-	req.Lease = g.lease
-	return req
+	return putLeased(g.key(), g.values.next(), g.lease)
 }
 
 // txn returns a transaction with several operations on different keys, and conditions on what this worker last saw of

@@ -104,11 +104,7 @@ func (t *owner) settle(last history.Op) history.Request {
 	return t.register()
 }
 
-func (t *owner) register() history.Request {
-	req := put(t.key, t.values.next())
-	req.Lease = t.lease
-	return req
-}
+func (t *owner) register() history.Request { return putLeased(t.key, t.values.next(), t.lease) }
 
 // live waits for the next keep-alive, or starts to leave or crash.
 func (t *owner) live(history.Op) history.Request {

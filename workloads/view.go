@@ -89,6 +89,10 @@ func put(key, value string) history.Request {
 	return history.Request{Kind: history.Put, Key: key, Value: value}
 }
 
+func putLeased(key, value string, lease int64) history.Request {
+	return history.Request{Kind: history.Put, Key: key, Value: value, Lease: lease}
+}
+
 // prefix returns a request for all keys with this prefix.
 func prefix(name string) history.Request {
 	return history.Request{Kind: history.Range, Key: name, End: history.PrefixEnd(name)}
