@@ -18,7 +18,7 @@ var (
 		Name: "reads", Doc: "linearizable reads of single keys", Setup: populate,
 		Requests: requests{always: {history.Get}},
 		Settings: keySettings(consistencySetting),
-	}, func(g *benchmark) history.Request { return g.read(get(g.key())) })
+	}, func(g *benchmark) history.Request { return g.withConsistency(get(g.key())) })
 
 	SerializableReads = bench(Workload{
 		Name: "serializable-reads", Doc: "serializable reads of single keys", Setup: populate,
@@ -42,7 +42,7 @@ var (
 		Requests: requests{always: {history.Range}},
 		Settings: keySettings(consistencySetting, firstPageSetting),
 		Params:   Params{RangeLimit: 10, KeySpace: 1000},
-	}, func(g *benchmark) history.Request { return g.read(g.span()) })
+	}, func(g *benchmark) history.Request { return g.withConsistency(g.span()) })
 
 	TxnMixed = bench(Workload{
 		Name: "txn-mixed", Doc: "transactions of one range or one put, in the ratio rw-ratio", Setup: populate,
@@ -51,7 +51,7 @@ var (
 		Params:   Params{RangeLimit: 10, KeySpace: 1000, RWRatio: 1},
 	}, func(g *benchmark) history.Request {
 		if g.rng.Float64() < g.RWRatio/(1+g.RWRatio) {
-			return g.read(history.Request{Kind: history.Txn, Then: []history.Request{g.read(g.span())}})
+			return g.withConsistency(history.Request{Kind: history.Txn, Then: []history.Request{g.withConsistency(g.span())}})
 		}
 		return history.Request{Kind: history.Txn, Then: []history.Request{put(g.key(), g.values.next())}}
 	})
@@ -259,11 +259,6 @@ func (g *benchmark) puts() (all []history.Request) {
 	return all
 }
 
-func (g *benchmark) read(req history.Request) history.Request {
-	req.Serializable = g.Serializable
-	return req
-}
-
 func (g *benchmark) span() history.Request {
 	if g.FirstPage {
 		return g.page(g.benchKey(g.first), g.RangeLimit)
@@ -286,11 +281,11 @@ func (g *benchmark) page(from string, limit int64) history.Request {
 func (g *benchmark) nextPage() history.Request {
 	last := &g.last.Result
 	if !ok(g.last) || !last.More || len(last.KVs) == 0 {
-		return g.read(g.page(g.benchKey(g.first), g.RangeLimit))
+		return g.withConsistency(g.page(g.benchKey(g.first), g.RangeLimit))
 	}
 	req := g.page(last.KVs[len(last.KVs)-1].Key+"\x00", g.RangeLimit)
 	req.Revision = cmp.Or(g.last.Request.Revision, last.Header.Revision)
-	return g.read(req)
+	return g.withConsistency(req)
 }
 
 // expiring puts a new key under the lease that was just granted, or asks for the next lease. At a low rate, a worker's
@@ -330,7 +325,7 @@ func (g *benchmark) stm() history.Request {
 		g.seen.learn(g.last)
 	}
 	if len(g.seen) < len(g.wanted) {
-		return g.read(history.Request{Kind: history.Get, Key: g.wanted[len(g.seen)], Step: true})
+		return g.withConsistency(history.Request{Kind: history.Get, Key: g.wanted[len(g.seen)], Step: true})
 	}
 	txn := history.Request{Kind: history.Txn, Step: true}
 	for i, key := range g.wanted {

@@ -98,9 +98,7 @@ func (g *apiServer) next(last history.Op) (history.Request, bool) {
 			return history.Request{Kind: history.Compact, Revision: revision}, true
 		}
 	}
-	read := get(key)
-	read.Serializable = g.Serializable
-	return read, true
+	return g.withConsistency(get(key)), true
 }
 
 // guarded returns a transaction that writes only if the object is as this worker last saw it, and reads it otherwise.

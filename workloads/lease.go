@@ -139,7 +139,7 @@ func (t *owner) look(last history.Op) history.Request {
 	case n == 1 && t.renews:
 		return t.register()
 	}
-	return t.see(t.key)
+	return t.see()
 }
 
 // left revokes the lease after deleting the key.
@@ -148,7 +148,7 @@ func (t *owner) left(history.Op) history.Request { return t.end(t.gone) }
 // gone reads the key once after it was removed.
 func (t *owner) gone(history.Op) history.Request {
 	t.state = t.start
-	return t.see(t.key)
+	return t.see()
 }
 
 // crash stops renewing the lease and waits until the key is gone, for at most three times the time to live.
@@ -162,21 +162,16 @@ func (t *owner) crash(last history.Op) history.Request {
 
 func (t *owner) awaitEnd(history.Op) history.Request {
 	t.state = t.crash
-	return t.see(t.key)
+	return t.see()
 }
 
-func (t *owner) see(key string) history.Request {
-	req := get(key)
-	req.Serializable = t.Serializable
-	return req
-}
+// see reads the owner's key.
+func (t *owner) see() history.Request { return t.withConsistency(get(t.key)) }
 
 // observe reads all keys with the prefix, again and again.
 func (t *owner) observe(history.Op) history.Request {
 	return t.pause(50*time.Millisecond, func(history.Op) history.Request {
 		t.state = t.observe
-		req := prefix(t.place)
-		req.Serializable = t.Serializable
-		return req
+		return t.withConsistency(prefix(t.place))
 	})
 }

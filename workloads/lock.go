@@ -212,8 +212,6 @@ func (g *lockedSet) write(history.Op) history.Request {
 func (g *lockedSet) onlyRead(history.Op) history.Request {
 	return g.pause(g.Hold/4, func(history.Op) history.Request {
 		g.state = g.onlyRead
-		req := get(g.list)
-		req.Serializable = g.Serializable
-		return req
+		return g.withConsistency(get(g.list))
 	})
 }

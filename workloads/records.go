@@ -68,11 +68,11 @@ func (g *benchmark) record() history.Request {
 	case "write":
 		return put(key, g.values.next())
 	case "scan":
-		return g.read(g.page(key, 1+g.rng.Int64N(g.RangeLimit)))
+		return g.withConsistency(g.page(key, 1+g.rng.Int64N(g.RangeLimit)))
 	case "read-modify-write":
-		return g.read(history.Request{Kind: history.Get, Key: key, Step: true})
+		return g.withConsistency(history.Request{Kind: history.Get, Key: key, Step: true})
 	}
-	return g.read(get(key))
+	return g.withConsistency(get(key))
 }
 
 // insertedKey places new keys all over the preloaded ones, as YCSB's hashed names do.

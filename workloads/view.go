@@ -93,6 +93,12 @@ func putLeased(key, value string, lease int64) history.Request {
 	return history.Request{Kind: history.Put, Key: key, Value: value, Lease: lease}
 }
 
+// withConsistency makes a read serializable if the load asks for that.
+func (p *Params) withConsistency(read history.Request) history.Request {
+	read.Serializable = p.Serializable
+	return read
+}
+
 // prefix returns a request for all keys with this prefix.
 func prefix(name string) history.Request {
 	return history.Request{Kind: history.Range, Key: name, End: history.PrefixEnd(name)}
