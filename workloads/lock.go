@@ -144,12 +144,11 @@ type lockedSet struct {
 	list    string
 	fence   history.Compare
 	seen    view
-	seq     writer
 }
 
 // newLockedSet returns a worker that adds elements. One worker in four only reads.
 func newLockedSet(p Params, worker int, rng *rand.Rand, name string) *lockedSet {
-	g := &lockedSet{locker: newLocker(p, worker, rng), seen: view{}, seq: p.writer(worker)}
+	g := &lockedSet{locker: newLocker(p, worker, rng), seen: view{}}
 	g.name = fmt.Sprintf("%s%d/lock", name, group(worker, 4))
 	g.list = fmt.Sprintf("%s%d/list", name, group(worker, 4))
 	g.inside = g.enter
@@ -197,7 +196,7 @@ func (g *lockedSet) think(last history.Op) history.Request {
 
 func (g *lockedSet) write(history.Op) history.Request {
 	g.state = g.unlock
-	req := put(g.list, g.seen.appended(g.list, g.seq.number()))
+	req := put(g.list, g.seen.appended(g.list, g.values.number()))
 	if !g.guarded {
 		return req
 	}
