@@ -10,11 +10,10 @@ import (
 )
 
 // admin is the cluster.Admin lever.
-type admin sim
+type admin struct{ *sim }
 
-func (a *admin) member(id history.NodeID) (*node, error) {
-	s := (*sim)(a)
-	n := s.node(id)
+func (a admin) member(id history.NodeID) (*node, error) {
+	n := a.node(id)
 	if n == nil {
 		return nil, fmt.Errorf("unknown member %s", id)
 	}
@@ -24,9 +23,8 @@ func (a *admin) member(id history.NodeID) (*node, error) {
 	return n, nil
 }
 
-func (a *admin) Compact(ctx context.Context, id history.NodeID, revision int64) error {
-	s := (*sim)(a)
-	c, err := s.dial(ctx, id)
+func (a admin) Compact(ctx context.Context, id history.NodeID, revision int64) error {
+	c, err := a.dial(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -37,36 +35,33 @@ func (a *admin) Compact(ctx context.Context, id history.NodeID, revision int64) 
 	return nil
 }
 
-func (a *admin) Defragment(_ context.Context, id history.NodeID) error {
-	s := (*sim)(a)
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (a admin) Defragment(_ context.Context, id history.NodeID) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	_, err := a.member(id)
 	return err
 }
 
-func (a *admin) MoveLeader(_ context.Context, from, to history.NodeID) error {
-	s := (*sim)(a)
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (a admin) MoveLeader(_ context.Context, from, to history.NodeID) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	if _, err := a.member(from); err != nil {
 		return err
 	}
-	heir := s.node(to)
+	heir := a.node(to)
 	switch {
-	case s.leader == nil || s.leader.id != from:
+	case a.leader == nil || a.leader.id != from:
 		return fmt.Errorf("move leader from %s: it is not the leader", from)
-	case !s.quorum(heir):
+	case !a.quorum(heir):
 		return fmt.Errorf("move leader to %s: it has no majority", to)
 	}
-	s.elect(heir)
+	a.elect(heir)
 	return nil
 }
 
-func (a *admin) HashKV(_ context.Context, id history.NodeID, revision int64) (history.HashKV, error) {
-	s := (*sim)(a)
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (a admin) HashKV(_ context.Context, id history.NodeID, revision int64) (history.HashKV, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	n, err := a.member(id)
 	if err != nil {
 		return history.HashKV{}, err
@@ -74,10 +69,10 @@ func (a *admin) HashKV(_ context.Context, id history.NodeID, revision int64) (hi
 	if revision == 0 {
 		revision = n.revision
 	}
-	if reason := s.store.checkRevision(revision, n.revision, n.compact); reason != "" {
+	if reason := a.store.checkRevision(revision, n.revision, n.compact); reason != "" {
 		return history.HashKV{}, errors.New(reason)
 	}
-	return s.hash(n, revision), nil
+	return a.hash(n, revision), nil
 }
 
 // hash returns a hash of what the member stores up to a revision.

@@ -13,18 +13,17 @@ import (
 const message = 100
 
 // process is the cluster.Process lever.
-type process sim
+type process struct{ *sim }
 
-func (p *process) change(id history.NodeID, to func(s *sim, n *node) error) error {
-	s := (*sim)(p)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	n := s.node(id)
+func (p process) change(id history.NodeID, to func(s *sim, n *node) error) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	n := p.node(id)
 	if n == nil {
 		return fmt.Errorf("unknown member %s", id)
 	}
-	defer s.wake()
-	return to(s, n)
+	defer p.wake()
+	return to(p.sim, n)
 }
 
 // end ends a member's process: its requests are never answered, its watches break, and it is no longer the leader, even
@@ -40,12 +39,12 @@ func (s *sim) end(n *node, state string) error {
 	return nil
 }
 
-func (p *process) Kill(_ context.Context, id history.NodeID) error {
+func (p process) Kill(_ context.Context, id history.NodeID) error {
 	return p.change(id, func(s *sim, n *node) error { return s.end(n, killed) })
 }
 
 // Stop shuts a member down; a leader hands over first. A paused member ends when it is resumed.
-func (p *process) Stop(ctx context.Context, id history.NodeID) error {
+func (p process) Stop(ctx context.Context, id history.NodeID) error {
 	return p.change(id, func(s *sim, n *node) error {
 		if err := s.until(ctx, func() bool { return n.state != paused }); err != nil {
 			return fmt.Errorf("stop %s, which is paused: %w", id, err)
@@ -59,7 +58,7 @@ func (p *process) Stop(ctx context.Context, id history.NodeID) error {
 	})
 }
 
-func (p *process) Start(_ context.Context, id history.NodeID) error {
+func (p process) Start(_ context.Context, id history.NodeID) error {
 	return p.change(id, func(s *sim, n *node) error {
 		if n.state == running || n.state == paused {
 			return fmt.Errorf("start %s: it is %s", id, n.state)
@@ -71,7 +70,7 @@ func (p *process) Start(_ context.Context, id history.NodeID) error {
 	})
 }
 
-func (p *process) Pause(_ context.Context, id history.NodeID) error {
+func (p process) Pause(_ context.Context, id history.NodeID) error {
 	return p.change(id, func(_ *sim, n *node) error {
 		if n.state != running {
 			return fmt.Errorf("pause %s: it is %s", id, n.state)
@@ -81,7 +80,7 @@ func (p *process) Pause(_ context.Context, id history.NodeID) error {
 	})
 }
 
-func (p *process) Resume(_ context.Context, id history.NodeID) error {
+func (p process) Resume(_ context.Context, id history.NodeID) error {
 	return p.change(id, func(s *sim, n *node) error {
 		if n.state == paused {
 			n.state, n.heard = running, s.now()
@@ -90,11 +89,10 @@ func (p *process) Resume(_ context.Context, id history.NodeID) error {
 	})
 }
 
-func (p *process) State(id history.NodeID) string {
-	s := (*sim)(p)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if n := s.node(id); n != nil {
+func (p process) State(id history.NodeID) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if n := p.node(id); n != nil {
 		return n.state
 	}
 	return ""
@@ -128,53 +126,50 @@ func (s *sim) link(from, to history.NodeID) *link {
 }
 
 // network is the cluster.Network lever.
-type network sim
+type network struct{ *sim }
 
-func (w *network) change(from, to history.NodeID, do func(*link)) error {
-	s := (*sim)(w)
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (w network) change(from, to history.NodeID, do func(*link)) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	for _, id := range []history.NodeID{from, to} {
-		if id != history.Clients && s.node(id) == nil {
+		if id != history.Clients && w.node(id) == nil {
 			return fmt.Errorf("link %s-%s: unknown member %s", from, to, id)
 		}
 	}
 	if from == to {
 		return fmt.Errorf("link %s-%s: a member has no link to itself", from, to)
 	}
-	do(s.link(from, to))
-	s.wake()
+	do(w.link(from, to))
+	w.wake()
 	return nil
 }
 
-func (w *network) Cut(from, to history.NodeID) error {
+func (w network) Cut(from, to history.NodeID) error {
 	return w.change(from, to, func(l *link) { l.cut = true })
 }
 
-func (w *network) Mend(from, to history.NodeID) error {
+func (w network) Mend(from, to history.NodeID) error {
 	return w.change(from, to, (*link).mend)
 }
 
-func (w *network) Delay(from, to history.NodeID, delay, jitter time.Duration) error {
+func (w network) Delay(from, to history.NodeID, delay, jitter time.Duration) error {
 	return w.change(from, to, func(l *link) { l.delay, l.jitter = delay, jitter })
 }
 
-func (w *network) MendAll() error {
-	s := (*sim)(w)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, l := range s.links {
+func (w network) MendAll() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, l := range w.links {
 		l.mend()
 		l.delay, l.jitter = 0, 0
 	}
-	s.wake()
+	w.wake()
 	return nil
 }
 
-func (w *network) Traffic(from, to history.NodeID) cluster.Traffic {
-	s := (*sim)(w)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	l := s.link(from, to)
+func (w network) Traffic(from, to history.NodeID) cluster.Traffic {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l := w.link(from, to)
 	return cluster.Traffic{Passed: l.passed, Held: l.held, Cut: l.cut}
 }

@@ -49,7 +49,7 @@ func New(o Options) (*cluster.Cluster, error) {
 	c := &cluster.Cluster{
 		Driver: "memkv", Version: "memkv", ElectionTimeout: s.opts.Election,
 		Dial: s.dial, Status: s.status, Watch: s.watch, Collect: s.evidence, Close: s.close,
-		Process: (*process)(s), Network: (*network)(s), Admin: (*admin)(s),
+		Process: process{s}, Network: network{s}, Admin: admin{s},
 	}
 	if o.Bug != "" {
 		c.Version = "memkv with " + o.Bug
