@@ -83,23 +83,17 @@ func (s *sim) step(req history.Request, res *history.Result) {
 	st := s.store
 	switch req.Kind {
 	case history.Put:
-		if prev, ok := st.put(req.Key, req.Value, s.leaseOf(req)); ok {
-			res.Prev = []history.KV{prev}
-		}
+		res.Prev = st.put(req.Key, req.Value, s.leaseOf(req))
 	case history.Append:
 		now, _ := st.at(req.Key, st.revision()+1)
-		if prev, ok := st.put(req.Key, now.Value+req.Value, s.leaseOf(req)); ok {
-			res.Prev = []history.KV{prev}
-		}
+		res.Prev = st.put(req.Key, now.Value+req.Value, s.leaseOf(req))
 	case history.Delete:
 		res.Prev = st.remove(req.Key, req.End)
 		res.Deleted = int64(len(res.Prev))
 	case history.CAS:
 		now, ok := st.at(req.Key, st.revision())
 		if res.Succeeded = ok && now.Value == req.Expect; res.Succeeded {
-			if prev, ok := st.put(req.Key, req.Value, req.Lease); ok {
-				res.Prev = []history.KV{prev}
-			}
+			res.Prev = st.put(req.Key, req.Value, req.Lease)
 		} else {
 			s.read(req, st.revision()+1, nil, res)
 		}

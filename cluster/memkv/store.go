@@ -97,18 +97,18 @@ func (s *store) add(v version, event history.Event) {
 	s.open = append(s.open, event)
 }
 
-// put writes a key in the current revision and returns the previous pair.
-func (s *store) put(key, value string, lease int64) (prev history.KV, ok bool) {
+// put writes a key in the current revision and returns the previous pair, if there is one.
+func (s *store) put(key, value string, lease int64) (replaced []history.KV) {
 	revision := s.revision() + 1
-	prev, ok = s.at(key, revision)
 	kv := history.KV{Key: key, Value: value, Create: revision, Mod: revision, Version: 1, Lease: lease}
-	if ok {
+	if prev, ok := s.at(key, revision); ok {
+		replaced = []history.KV{prev}
 		kv.Create, kv.Version = prev.Create, prev.Version+1
 		s.detach(prev)
 	}
 	s.attach(kv)
 	s.add(version{KV: kv}, history.Event{KV: kv})
-	return prev, ok
+	return replaced
 }
 
 // remove deletes the keys of a range in the current revision and returns their pairs.
