@@ -170,36 +170,27 @@ func (s *scanner) quoted() string {
 }
 
 func (s *scanner) number(what string) int64 {
-	start := s.at
-	word := s.word(what)
-	n, err := strconv.ParseInt(word, 0, 64)
-	if err != nil {
-		s.at = min(start, s.at)
-		s.fail("expected %s (a whole number), found %q", what, word)
-	}
-	return n
+	return parseWord(s, what, "a whole number", func(word string) (int64, error) { return strconv.ParseInt(word, 0, 64) })
 }
 
 func (s *scanner) unsigned(what string) uint64 {
-	start := s.at
-	word := s.word(what)
-	n, err := strconv.ParseUint(word, 0, 64)
-	if err != nil {
-		s.at = min(start, s.at)
-		s.fail("expected %s (a non-negative integer), found %q", what, word)
-	}
-	return n
+	return parseWord(s, what, "a non-negative integer", func(word string) (uint64, error) { return strconv.ParseUint(word, 0, 64) })
 }
 
 func (s *scanner) duration(what string) time.Duration {
+	return parseWord(s, what, "a duration such as 11ms or 2s", time.ParseDuration)
+}
+
+// parseWord parses the next word. form says what it must look like, for the error.
+func parseWord[T any](s *scanner, what, form string, parse func(string) (T, error)) T {
 	start := s.at
 	word := s.word(what)
-	d, err := time.ParseDuration(word)
+	value, err := parse(word)
 	if err != nil {
 		s.at = min(start, s.at)
-		s.fail("expected %s (a duration such as 11ms or 2s), found %q", what, word)
+		s.fail("expected %s (%s), found %q", what, form, word)
 	}
-	return d
+	return value
 }
 
 // wordLen is the length of the bare word that text begins with. Words end at spaces and at the marks of the language.
