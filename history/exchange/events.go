@@ -36,10 +36,6 @@ type importer struct {
 	records records // of our own
 }
 
-func newImporter(text string, o Options) *importer {
-	return &importer{Options: o, text: text, notes: map[string]int{}}
-}
-
 func (in *importer) note(format string, args ...any) { in.notes[fmt.Sprintf(format, args...)]++ }
 
 // line is the number of the line that an offset is on.

@@ -90,7 +90,7 @@ func Load(data []byte, o Options) (h *history.History, notes []string, err error
 }
 
 func load(f format, text []byte, o Options) (*history.History, []string, error) {
-	in := newImporter(string(text), o)
+	in := &importer{Options: o, text: string(text), notes: map[string]int{}}
 	if err := f.read(in.text, in); err != nil && in.isResults() {
 		return nil, nil, errResults
 	} else if err != nil {

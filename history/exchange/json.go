@@ -96,12 +96,11 @@ func readJSON(decoder *json.Decoder, depth int) (node, error) {
 			}
 			n.items = append(n.items, item)
 		}
-		if _, err := decoder.Token(); errors.Is(err, io.EOF) {
+		_, err := decoder.Token()
+		if errors.Is(err, io.EOF) {
 			return n, io.ErrUnexpectedEOF
-		} else if err != nil {
-			return n, err
 		}
-		return n, nil
+		return n, err
 	}
 	return node{kind: 'n'}, nil
 }

@@ -123,9 +123,7 @@ func (t *translator) look() {
 
 // learn adds what an operation outside transactions does and shows.
 func (f *facts) learn(op *operation, asked, returned node) {
-	if asked.isNil() && op.kind == "ok" {
-		asked = returned
-	}
+	asked = given(op, asked, returned)
 	switch {
 	case slices.Contains(reads, op.f):
 		if op.kind == "ok" && !returned.isNil() {
