@@ -53,8 +53,7 @@ func (s *scanner) response(h *History) {
 		}
 		e.KV = s.pair()
 		if s.keyword("prev") {
-			prev := s.pair()
-			e.Prev = &prev
+			e.Prev = new(s.pair())
 		}
 		r.Events = append(r.Events, e)
 	}

@@ -34,9 +34,7 @@ var killDefrag = Fault{
 	Effects: does(history.Kills, history.Crashes, history.Defragments), draws: interruptTargets,
 	Requests: []string{cluster.AskMaintain},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		return restarting(c, hit), interrupt(ctx, c, hit, func(ctx context.Context, n history.NodeID) error {
-			return c.Admin.Defragment(ctx, n)
-		})
+		return restarting(c, hit), interrupt(ctx, c, hit, c.Admin.Defragment)
 	},
 	Verify: inState("killed"),
 }

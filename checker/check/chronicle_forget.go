@@ -69,8 +69,7 @@ func (c *Chronicle) age(x *Change) {
 		return
 	}
 	if x.KV != nil {
-		kv := *x.KV
-		x.KV = &kv
+		x.KV = new(*x.KV)
 	}
 	x.twofold = c.askedTwofold(x.Key, x.Rev)
 	x.Old, x.By.Op, x.Got = true, nil, nil

@@ -37,8 +37,7 @@ const leadingLimit = 1 << 10
 
 // Elections starts the check "election".
 func Elections(w *check.Window) check.Follower {
-	e := &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}, gaveUp: newAbandoned(w)}
-	return e
+	return &election{Findings: w.Findings("election"), c: w.Chronicle(), wins: map[string][]win{}, gaveUp: newAbandoned(w)}
 }
 
 func (e *election) Step(_ context.Context, w *check.Window) {

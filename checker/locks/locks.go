@@ -30,8 +30,7 @@ type locks struct {
 
 // Locks starts the check "lock".
 func Locks(w *check.Window) check.Follower {
-	l := &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings(), gaveUp: newAbandoned(w)}
-	return l
+	return &locks{Findings: w.Findings("lock"), c: w.Chronicle(), holdings: newHoldings(), gaveUp: newAbandoned(w)}
 }
 
 func (l *locks) Step(_ context.Context, w *check.Window) {

@@ -131,8 +131,7 @@ func deliver(r *pb.WatchResponse, each func(history.WatchResponse)) error {
 	for _, e := range r.GetEvents() {
 		event := history.Event{Delete: e.GetType() == 1, KV: kvOf(e.GetKv())}
 		if e.GetPrevKv() != nil {
-			prev := kvOf(e.GetPrevKv())
-			event.Prev = &prev
+			event.Prev = new(kvOf(e.GetPrevKv()))
 		}
 		response.Events = append(response.Events, event)
 	}

@@ -103,8 +103,7 @@ func watchPrevious(s *sim, w *stream, all []history.WatchResponse) []history.Wat
 	for _, r := range all {
 		for i, e := range r.Events {
 			if w.PrevKV && !e.Delete && e.Prev != nil && s.strikes() {
-				wrong := e.KV
-				r.Events[i].Prev = &wrong
+				r.Events[i].Prev = new(e.KV)
 			}
 		}
 	}

@@ -298,8 +298,7 @@ func (in *robust) event(e *robustEvent) (history.Event, error) {
 		return out, fmt.Errorf("unknown event type %q; allowed: put-operation, delete-operation", e.Type)
 	}
 	if e.PrevValue != nil {
-		prev := e.PrevValue.pair(e.Key)
-		out.Prev = &prev
+		out.Prev = new(e.PrevValue.pair(e.Key))
 	}
 	return out, nil
 }
