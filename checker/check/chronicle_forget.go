@@ -1,6 +1,7 @@
 package check
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -25,11 +26,7 @@ func (c *Chronicle) leave(floor int64, until time.Duration) {
 	c.forgetWipes()
 	c.forgetDeleted()
 	c.forgetWatches(until)
-	for rev := range c.Writers {
-		if rev <= floor {
-			delete(c.Writers, rev)
-		}
-	}
+	maps.DeleteFunc(c.Writers, func(rev int64, _ *history.Op) bool { return rev <= floor })
 }
 
 // forgetKey keeps a key's last change up to a revision. If that is a deletion, it also keeps the put before it.

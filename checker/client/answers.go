@@ -2,6 +2,7 @@ package client
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
@@ -83,11 +84,7 @@ func findMisreported(h *history.History, lim verdict.Limits) *misreported {
 			m.madeUp[i] = p
 		})
 	}
-	for i, p := range m.madeUp {
-		if inStore[p] {
-			delete(m.madeUp, i)
-		}
-	}
+	maps.DeleteFunc(m.madeUp, func(_ int, p verdict.Pair) bool { return inStore[p] })
 	return m
 }
 

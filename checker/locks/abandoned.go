@@ -2,6 +2,7 @@ package locks
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -52,11 +53,7 @@ func (a abandoned) step(f *check.Findings, w *check.Window, kind history.Kind) {
 			}
 		}
 	}
-	for key, asked := range a {
-		if asked.Return+timeToSettle < w.Until {
-			delete(a, key)
-		}
-	}
+	maps.DeleteFunc(a, func(_ string, asked *history.Op) bool { return asked.Return+timeToSettle < w.Until })
 }
 
 // stillWaits reports whether a read shows a key that should be gone. The oldest key may have won just as its client gave up.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 )
 
@@ -153,11 +154,7 @@ func (k *known[T]) UnmarshalJSON(data []byte) error {
 func dropZeros(value any) (zero bool) {
 	switch v := value.(type) {
 	case map[string]any:
-		for name, member := range v {
-			if dropZeros(member) {
-				delete(v, name)
-			}
-		}
+		maps.DeleteFunc(v, func(_ string, member any) bool { return dropZeros(member) })
 		return len(v) == 0
 	case []any:
 		for _, item := range v {

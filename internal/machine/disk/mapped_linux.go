@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"maps"
 	"math"
 	"os"
 	"sync"
@@ -98,10 +99,6 @@ func (f *file) compare(from, to int64, changed func(offset int64, before, now []
 
 // forgetBeyond drops the copy of what a mapped file has lost by being shortened.
 func (f *file) forgetBeyond(size int64) error {
-	for offset := range f.seen {
-		if offset >= size {
-			delete(f.seen, offset)
-		}
-	}
+	maps.DeleteFunc(f.seen, func(offset int64, _ []byte) bool { return offset >= size })
 	return f.refresh(size, size+1)
 }
