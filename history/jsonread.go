@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"time"
 )
@@ -153,10 +154,8 @@ func outcomeOf(kind string) Outcome {
 
 func (s *jsonScanner) stage() Stage {
 	word := s.name()
-	for i, name := range stages {
-		if name == word {
-			return Stage(i)
-		}
+	if i := slices.Index(stages, word); i >= 0 {
+		return Stage(i)
 	}
 	s.failUnknown("unknown stage %q; allowed: %s", word, strings.Join(stages, ", "))
 	return Load

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -137,11 +138,9 @@ func (stage Stage) String() string {
 
 func (s *scanner) stage() Stage {
 	word := s.peek()
-	for i, name := range stages {
-		if name == word {
-			s.at += len(word)
-			return Stage(i)
-		}
+	if i := slices.Index(stages, word); i >= 0 {
+		s.at += len(word)
+		return Stage(i)
 	}
 	s.failUnknown("unknown stage %q; allowed: %s", word, strings.Join(stages, ", "))
 	return Load

@@ -1,6 +1,9 @@
 package history
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // String is the request as text, as in Op.String.
 func (r Request) String() string {
@@ -139,24 +142,16 @@ func (t *text) compare(c Compare) {
 
 func (s *scanner) compare() Compare {
 	var c Compare
-	for _, target := range targets {
-		if s.keyword(target) {
-			c.Target = target
-			break
-		}
-	}
-	if c.Target == "" {
+	if i := slices.IndexFunc(targets, s.keyword); i >= 0 {
+		c.Target = targets[i]
+	} else {
 		s.fail("expected what to compare, found %s; allowed: %s", s.rest(), strings.Join(targets, ", "))
 	}
 	c.Key = s.word("a key")
 	readOption(s, &c, compareFields)
-	for _, op := range operators {
-		if s.accept(op) {
-			c.Op = op
-			break
-		}
-	}
-	if c.Op == "" {
+	if i := slices.IndexFunc(operators, s.accept); i >= 0 {
+		c.Op = operators[i]
+	} else {
 		s.fail("expected a comparison, found %s; allowed: %s", s.rest(), strings.Join(operators, " "))
 	}
 	if c.Target == "value" {

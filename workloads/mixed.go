@@ -63,13 +63,8 @@ func assign(all []Workload, worker, workers int) (w Workload, place int) {
 	return all[kind], worker - first
 }
 
-func enabled(mix map[string]int, all []Workload) (on []Workload) {
-	for _, w := range all {
-		if mix[w.Name] > 0 {
-			on = append(on, w)
-		}
-	}
-	return on
+func enabled(mix map[string]int, all []Workload) []Workload {
+	return slices.DeleteFunc(slices.Clone(all), func(w Workload) bool { return mix[w.Name] <= 0 })
 }
 
 // within returns the settings of a workload that is part of a mixture. Values stay unique although a worker has several

@@ -112,10 +112,5 @@ func Active(fault *history.Fault, from, to time.Duration) bool {
 
 // FaultOn reports whether a fault hit the member at any time between two moments.
 func FaultOn(h *history.History, node history.NodeID, from, to time.Duration) bool {
-	for _, fault := range h.Faults {
-		if Active(&fault, from, to) && slices.Contains(fault.Nodes, node) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return Active(&f, from, to) && slices.Contains(f.Nodes, node) })
 }

@@ -1,5 +1,7 @@
 package verdict
 
+import "slices"
+
 // OfMembers reports whether a check compares members with each other and with Raft's rules, and not answers with the store's claims.
 func OfMembers(check string) bool { return byMembers[check] }
 
@@ -8,10 +10,5 @@ var byMembers = map[string]bool{"raft": true, "hashes": true, "survival": true, 
 
 // Failed reports whether another client's writes could be the reason for a violation.
 func Failed(results []Result) bool {
-	for _, r := range results {
-		if r.Verdict == Fail && !byMembers[r.Checker] {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(results, func(r Result) bool { return r.Verdict == Fail && !byMembers[r.Checker] })
 }

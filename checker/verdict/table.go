@@ -1,6 +1,9 @@
 package verdict
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Table is evidence beside operations: what a watch delivered, what members hold, who contended for a lock. Its cells are text, ready to
 // be shown. Times count from the history's Start.
@@ -27,17 +30,13 @@ func (t Table) Near() Table {
 	if len(t.Rows) <= TableRows {
 		return t
 	}
-	bad := len(t.Rows) / 2
-	for i, row := range t.Rows {
-		if row.Bad {
-			bad = i
-			break
-		}
+	bad := slices.IndexFunc(t.Rows, func(row Row) bool { return row.Bad })
+	if bad < 0 {
+		bad = len(t.Rows) / 2
 	}
 	from := max(0, min(bad-TableRows/2, len(t.Rows)-TableRows))
 	to := from + TableRows
-	rows := append([]Row(nil), t.Rows[from:to]...)
 	t.Title += fmt.Sprintf(" (rows %d to %d of %d)", from+1, to, len(t.Rows))
-	t.Rows = rows
+	t.Rows = slices.Clone(t.Rows[from:to])
 	return t
 }

@@ -6,6 +6,7 @@ package clustertest
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -198,10 +199,5 @@ func (r *rig) agreed(ids []history.NodeID) history.NodeID {
 func (r *rig) leader() (leader history.NodeID, others []history.NodeID) {
 	r.t.Helper()
 	r.until("a leader", func() bool { leader = r.agreed(r.c.Nodes); return leader != "" })
-	for _, id := range r.c.Nodes {
-		if id != leader {
-			others = append(others, id)
-		}
-	}
-	return leader, others
+	return leader, slices.DeleteFunc(slices.Clone(r.c.Nodes), func(id history.NodeID) bool { return id == leader })
 }

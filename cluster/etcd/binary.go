@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -97,10 +98,8 @@ func (b *binary) accepts(ctx context.Context, flag string) bool {
 
 // first returns the first flag that the program has, or "".
 func (b *binary) first(flags ...string) string {
-	for _, flag := range flags {
-		if b.has(flag) {
-			return flag
-		}
+	if i := slices.IndexFunc(flags, b.has); i >= 0 {
+		return flags[i]
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package memkv
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -176,10 +177,8 @@ func (s *store) holds(all []history.Compare, revision int64) bool {
 			}
 			found = []history.KV{{}}
 		}
-		for _, kv := range found {
-			if !holds(kv, c) {
-				return false
-			}
+		if slices.ContainsFunc(found, func(kv history.KV) bool { return !holds(kv, c) }) {
+			return false
 		}
 	}
 	return true

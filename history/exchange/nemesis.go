@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -34,10 +35,8 @@ func begins(f string) bool {
 		return true
 	}
 	for _, begun := range endings {
-		for _, b := range begun {
-			if b == f {
-				return true
-			}
+		if slices.Contains(begun, f) {
+			return true
 		}
 	}
 	return false
@@ -91,22 +90,15 @@ func (fs *faults) ended(f string, second bool) int {
 		if second && fs.list[place].Heal == 0 {
 			continue
 		}
-		for _, begun := range ends(f) {
-			if fs.list[place].Step == begun {
-				return place
-			}
+		if slices.Contains(ends(f), fs.list[place].Step) {
+			return place
 		}
 	}
 	return -1
 }
 
 func (fs *faults) close(place int) {
-	for i, open := range fs.open {
-		if open == place {
-			fs.open = append(fs.open[:i], fs.open[i+1:]...)
-			return
-		}
-	}
+	fs.open = slices.DeleteFunc(fs.open, func(open int) bool { return open == place })
 }
 
 // broken are the faults; those that nothing ended lasted to the end of the history.

@@ -74,10 +74,8 @@ func (f *facts) writesElements() bool {
 	if !f.wrote.scalars || f.wrote.lists || f.replaces || f.writtenThere {
 		return false
 	}
-	for _, answer := range f.answers {
-		if answer.kind != 'l' || len(answer.items) != 2 {
-			return true
-		}
+	if slices.ContainsFunc(f.answers, func(answer node) bool { return answer.kind != 'l' || len(answer.items) != 2 }) {
+		return true
 	}
 	pair := f.answers[0]
 	a, b := pair.items[0].String(), pair.items[1].String()

@@ -3,6 +3,7 @@ package releases
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -143,10 +144,6 @@ func (v Version) source(p Program) (pkg string, modules []string, err error) {
 	return pkg, modules, nil
 }
 
-func known34() (all []string) {
-	for v := range commits {
-		all = append(all, v)
-	}
-	slices.SortFunc(all, func(a, b string) int { return Compare(Version(a), Version(b)) })
-	return all
+func known34() []string {
+	return slices.SortedFunc(maps.Keys(commits), func(a, b string) int { return Compare(Version(a), Version(b)) })
 }

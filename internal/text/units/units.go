@@ -249,10 +249,8 @@ func (s *Seconds) Type() string { return "seconds" }
 
 // plain parses a finite number of at least 0, without exponent, sign, or hexadecimal digits.
 func plain(text string) (float64, error) {
-	for _, c := range text {
-		if (c < '0' || c > '9') && c != '.' {
-			return 0, fmt.Errorf("%q is not a number", text)
-		}
+	if strings.Trim(text, "0123456789.") != "" {
+		return 0, fmt.Errorf("%q is not a number", text)
 	}
 	return strconv.ParseFloat(text, 64)
 }
