@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -21,9 +22,7 @@ func (a *ambiguities) add(p *history.Piece) {
 		if !op.Result.Ambiguous() {
 			continue
 		}
-		if a.first == nil {
-			a.first = op.Result.Said
-		}
+		a.first = cmp.Or(a.first, op.Result.Said)
 		if op.Result.Outcome == history.OK {
 			a.served = true
 		} else {

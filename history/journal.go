@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -142,9 +143,7 @@ func (j *Journal) history(ops []*Op) *History {
 	h.Watches = slices.Clone(h.Watches)
 	for i := range h.Watches {
 		w := &h.Watches[i]
-		if w.Closed == 0 {
-			w.Closed = j.last
-		}
+		w.Closed = cmp.Or(w.Closed, j.last)
 		if len(j.sent[i]) > 0 {
 			w.Responses = make([]WatchResponse, len(j.sent[i]))
 		}

@@ -43,10 +43,7 @@ func (f *streamFile) read(ctx context.Context, want selection, each func(*Piece)
 		}
 	}
 	reading.Wait()
-	if eachErr != nil {
-		return eachErr
-	}
-	return readErr
+	return cmp.Or(eachErr, readErr)
 }
 
 // cutPieces puts the records in order. They are written when operations return, so each waits until the sections that are left have no

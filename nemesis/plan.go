@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -36,20 +37,15 @@ const (
 )
 
 func (o PlanOptions) filled() PlanOptions {
-	set := func(d *time.Duration, or time.Duration) {
-		if *d == 0 {
-			*d = or
-		}
-	}
-	set(&o.Interval, DefaultInterval)
-	set(&o.Quiet, min(o.Interval*3/10, o.Duration/5))
+	o.Interval = cmp.Or(o.Interval, DefaultInterval)
+	o.Quiet = cmp.Or(o.Quiet, min(o.Interval*3/10, o.Duration/5))
 	if o.HoldMax > 0 {
-		set(&o.HoldMin, min(o.HoldMax, o.Interval*50/100))
+		o.HoldMin = cmp.Or(o.HoldMin, min(o.HoldMax, o.Interval*50/100))
 	}
-	set(&o.HoldMin, max(o.Interval*50/100, shortest))
-	set(&o.HoldMax, max(o.HoldMin, o.Interval*76/100))
-	set(&o.GapMin, o.Interval*24/100)
-	set(&o.GapMax, max(o.GapMin, o.Interval*36/100))
+	o.HoldMin = cmp.Or(o.HoldMin, max(o.Interval*50/100, shortest))
+	o.HoldMax = cmp.Or(o.HoldMax, max(o.HoldMin, o.Interval*76/100))
+	o.GapMin = cmp.Or(o.GapMin, o.Interval*24/100)
+	o.GapMax = cmp.Or(o.GapMax, max(o.GapMin, o.Interval*36/100))
 	if len(o.Faults) == 0 {
 		o.Faults = DefaultFaults
 	}

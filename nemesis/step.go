@@ -280,8 +280,6 @@ func (s Step) withDefaults() (Step, Fault, error) {
 	if s.Shape == "" && len(f.Shapes) > 0 {
 		s.Shape = f.Shapes[0]
 	}
-	if s.Target == "" {
-		s.Target = f.target(s.Shape)
-	}
+	s.Target = cmp.Or(s.Target, f.target(s.Shape))
 	return s, f, nil
 }

@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"strings"
 	"sync/atomic"
@@ -132,9 +133,7 @@ func (g *apiServer) learn(last history.Op) {
 		if n := len(last.Result.KVs); last.Result.More && n > 0 {
 			g.page = last.Request
 			g.page.Key = last.Result.KVs[n-1].Key + "\x00"
-			if g.page.Revision == 0 {
-				g.page.Revision = last.Result.Header.Revision
-			}
+			g.page.Revision = cmp.Or(g.page.Revision, last.Result.Header.Revision)
 		}
 	case len(last.Request.If) > 0 && strings.HasPrefix(last.Request.If[0].Key, events): // an event is never written again
 	default:

@@ -3,6 +3,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -90,9 +91,7 @@ func newSim(rng *rand.Rand, o Options) *sim {
 	if o.Mix == nil {
 		o.Mix = map[history.Kind]int{history.Get: 6, history.Put: 3, history.CAS: 1}
 	}
-	if o.Prefix == "" {
-		o.Prefix = "k"
-	}
+	o.Prefix = cmp.Or(o.Prefix, "k")
 	s := &sim{Options: o, rng: rng, store: model.NewStore(), shown: map[history.NodeID]int64{}, ended: map[int64]bool{}}
 	for i := range o.Nodes {
 		s.nodes = append(s.nodes, history.NodeID(fmt.Sprintf("n%d", i+1)))

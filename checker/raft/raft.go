@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -146,9 +147,7 @@ func (r *raft) onMajority(w *check.Window) {
 			said = max(said, s.Applied)
 		}
 	}
-	if said == 0 {
-		said = math.MaxUint64
-	}
+	said = cmp.Or(said, math.MaxUint64)
 	members := len(r.History.Meta.Nodes)
 	if r.History.Meta.Front == "" { // otherwise, some of the evidence is about proxies
 		members = max(members, len(r.History.Evidence))

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,9 +40,7 @@ func (lim Limits) OrDefaults() Limits {
 	if lim.Timeout <= 0 {
 		lim.Timeout = DefaultTimeout
 	}
-	if lim.MemoryBytes == 0 {
-		lim.MemoryBytes = DefaultMemoryBytes
-	}
+	lim.MemoryBytes = cmp.Or(lim.MemoryBytes, DefaultMemoryBytes)
 	return lim
 }
 

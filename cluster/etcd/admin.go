@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -87,10 +88,7 @@ func (a admin) HashKV(ctx context.Context, id history.NodeID, revision int64) (h
 		if err != nil {
 			return err
 		}
-		hash = history.HashKV{Revision: revision, Compact: response.CompactRevision, Hash: response.Hash}
-		if hash.Revision == 0 {
-			hash.Revision = response.Header.Revision
-		}
+		hash = history.HashKV{Revision: cmp.Or(revision, response.Header.GetRevision()), Compact: response.CompactRevision, Hash: response.Hash}
 		return nil
 	})
 	return hash, err

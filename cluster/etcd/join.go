@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,9 +23,7 @@ func join(ways map[history.NodeID]cluster.Way) (func(context.Context, history.No
 			}
 		}
 		d := access.dialler(way.TLS != nil)
-		if first == nil {
-			first = d
-		}
+		first = cmp.Or(first, d)
 		d.keys = first.keys // one login for each member and user
 		diallers[id] = d
 	}

@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -100,9 +101,7 @@ func Launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 }
 
 func defaults(spec cluster.Spec) (cluster.Spec, error) {
-	if spec.Nodes == 0 {
-		spec.Nodes = 3
-	}
+	spec.Nodes = cmp.Or(spec.Nodes, 3)
 	if !slices.Contains(Sizes, spec.Nodes) {
 		return spec, fmt.Errorf("launch: expected 1 to %d nodes, got %d", slices.Max(Sizes), spec.Nodes)
 	}
@@ -113,12 +112,8 @@ func defaults(spec cluster.Spec) (cluster.Spec, error) {
 		return spec, fmt.Errorf("launch: unknown token type %q; allowed: %s", spec.AuthToken, strings.Join(Tokens, ", "))
 	}
 	spec = vary(spec)
-	if spec.Heartbeat == 0 {
-		spec.Heartbeat = 100 * time.Millisecond
-	}
-	if spec.Election == 0 {
-		spec.Election = 10 * spec.Heartbeat
-	}
+	spec.Heartbeat = cmp.Or(spec.Heartbeat, 100*time.Millisecond)
+	spec.Election = cmp.Or(spec.Election, 10*spec.Heartbeat)
 	if spec.Election < 5*spec.Heartbeat || spec.Heartbeat < time.Millisecond {
 		return spec, fmt.Errorf("launch: election timeout %v is too short: etcd needs at least five heartbeats of %v", spec.Election, spec.Heartbeat)
 	}

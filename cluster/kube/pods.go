@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -70,7 +71,7 @@ func (c *Client) Launch(ctx context.Context, at cluster.Kube, members int, own f
 	if err := own(Created, p.note); err != nil {
 		return nil, err
 	}
-	err = p.start(ctx, at.Image, at.Generators)
+	err = p.start(ctx, cmp.Or(at.Image, Image), at.Generators)
 	if err == nil {
 		return p, nil
 	}
@@ -85,9 +86,6 @@ func (c *Client) Launch(ctx context.Context, at cluster.Kube, members int, own f
 }
 
 func (p *Pods) start(ctx context.Context, image string, generators int) error {
-	if image == "" {
-		image = Image
-	}
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	began := time.Now()

@@ -1,6 +1,7 @@
 package memkv
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,9 +67,7 @@ func (a admin) HashKV(_ context.Context, id history.NodeID, revision int64) (his
 	if err != nil {
 		return history.HashKV{}, err
 	}
-	if revision == 0 {
-		revision = n.revision
-	}
+	revision = cmp.Or(revision, n.revision)
 	if reason := a.store.checkRevision(revision, n.revision, n.compact); reason != "" {
 		return history.HashKV{}, errors.New(reason)
 	}

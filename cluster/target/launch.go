@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -89,9 +90,7 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	if s.Compose != nil && (len(s.Compose.Members) != spec.Nodes || s.Compose.Members[0].ImageID == "" || !spec.Net) {
 		return nil, fmt.Errorf("launch %s: the members of a Compose file need harness.Provide, the right Spec.Nodes, and Spec.Net", s.Name)
 	}
-	if spec.Nodes == 0 {
-		spec.Nodes = max(s.Nodes, 1)
-	}
+	spec.Nodes = cmp.Or(spec.Nodes, max(s.Nodes, 1))
 	spec.KeepData = spec.KeepData || spec.Written != nil // powerCuts compares it with the record
 	if err := secrets.Values(s.Secrets).Check(); err != nil {
 		return nil, members.Environment("launch "+s.Name, err)

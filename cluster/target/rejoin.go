@@ -109,9 +109,7 @@ func (o operator) replace(ctx context.Context, req rejoin.Request, outcome *rejo
 	p := o.probes[req.Node]
 	for {
 		evidence, err := o.renew(ctx, p)
-		if outcome.Removal == "" {
-			outcome.Removal = evidence
-		}
+		outcome.Removal = cmp.Or(outcome.Removal, evidence)
 		if err != nil {
 			return err
 		}

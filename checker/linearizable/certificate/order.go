@@ -313,9 +313,7 @@ func (o *Order) find(f Finding) {
 
 // giveUp ends the order: what comes after a revision that can't be explained is not certain. Answers are still compared with real time.
 func (o *Order) giveUp(why string) {
-	if o.out.Undecided == "" {
-		o.out.Undecided = why
-	}
+	o.out.Undecided = cmp.Or(o.out.Undecided, why)
 	o.stuck, o.waiting, o.responses, o.facts, o.maybes, o.past = true, nil, nil, nil, maybes{}, past{}
 }
 

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,9 +28,7 @@ func (m *Mesh) end(ctx context.Context, f fault, name string, usually time.Durat
 	err = fmt.Errorf("the members may still be affected by a fault, because %s %s/%s could not be removed: %w", f.kind, m.Namespace, name, err)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.dirty == nil {
-		m.dirty = err
-	}
+	m.dirty = cmp.Or(m.dirty, err)
 	return err
 }
 

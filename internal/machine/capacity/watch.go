@@ -1,6 +1,7 @@
 package capacity
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"os"
@@ -30,10 +31,7 @@ func Watch(dir string, most int) (l *Limit, stop func()) {
 	if !m.measured {
 		perCPU = mostPerCPUUnmeasured
 	}
-	if most == 0 {
-		most = perCPU * m.cpus
-	}
-	l = newLimit(m.cpus, most)
+	l = newLimit(m.cpus, cmp.Or(most, perCPU*m.cpus))
 	ctx, cancel := context.WithCancel(context.Background())
 	var watching sync.WaitGroup
 	watching.Go(func() { m.watchDisk(ctx, dir) })

@@ -1,6 +1,7 @@
 package described
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -140,9 +141,7 @@ func (c *client) tokenAfter(ctx context.Context, rejected *token) (*token, *unse
 	case <-ctx.Done():
 		return nil, loginFailure(history.DeadlineExceeded, false)
 	}
-	if login.current == nil {
-		login.current = newest
-	}
+	login.current = cmp.Or(login.current, newest)
 	if login.current != nil && login.current != rejected {
 		return login.current, nil
 	}
