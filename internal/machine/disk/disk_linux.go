@@ -235,18 +235,8 @@ func (d *Disk) revive() error {
 }
 
 // begin waits until an operation on a file may take effect, and returns with d.mu locked; or it returns why the operation fails.
+// A full disk is no such reason, because it still does some things, such as renaming and removing.
 func (d *Disk) begin(kind string, path func() string) syscall.Errno {
-	errno := d.beginWithoutSpace(kind, path)
-	if errno == 0 && d.fault.Full {
-		d.events.Refused++
-		d.mu.Unlock()
-		return syscall.ENOSPC
-	}
-	return errno
-}
-
-// beginWithoutSpace is begin for what a full disk still does, such as renaming and removing.
-func (d *Disk) beginWithoutSpace(kind string, path func() string) syscall.Errno {
 	d.mu.Lock()
 	errno, _ := d.await(kind, path)
 	if errno != 0 {

@@ -47,7 +47,7 @@ func (h *handle) fd() int {
 // change carries out an operation on the file, once the disk lets it.
 func (h *handle) change(effect func(*file) error) syscall.Errno {
 	d := h.disk
-	if errno := d.beginWithoutSpace(Write, h.path); errno != 0 {
+	if errno := d.begin(Write, h.path); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()

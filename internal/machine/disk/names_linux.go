@@ -31,6 +31,10 @@ func (d *Disk) make(kind writelog.Kind, path, source string, effect func() sysca
 		return errno
 	}
 	defer d.mu.Unlock()
+	if d.fault.Full {
+		d.events.Refused++
+		return syscall.ENOSPC
+	}
 	_, err := os.Lstat(path)
 	errno := effect()
 	if errno == 0 && err != nil { // opening an existing file doesn't create it
@@ -46,7 +50,7 @@ func fixed(path string) func() string { return func() string { return path } }
 
 // unlink moves the file to the undo folder.
 func (d *Disk) unlink(path string) syscall.Errno {
-	if errno := d.beginWithoutSpace(Name, fixed(path)); errno != 0 {
+	if errno := d.begin(Name, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -63,7 +67,7 @@ func (d *Disk) unlink(path string) syscall.Errno {
 }
 
 func (d *Disk) rmdir(path string) syscall.Errno {
-	if errno := d.beginWithoutSpace(Name, fixed(path)); errno != 0 {
+	if errno := d.begin(Name, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -81,7 +85,7 @@ func (d *Disk) rmdir(path string) syscall.Errno {
 
 // move renames a file or folder. It keeps a link to a file that is replaced.
 func (d *Disk) move(from, to string) syscall.Errno {
-	if errno := d.beginWithoutSpace(Name, fixed(to)); errno != 0 {
+	if errno := d.begin(Name, fixed(to)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
