@@ -2,6 +2,7 @@
 package stacktrace
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -101,14 +102,7 @@ func rust(lines []string) Exception {
 	return Exception{Message: message, Stack: append(stack, lines[0]), isPanic: true}
 }
 
-func firstText(lines []string) string {
-	for _, line := range lines {
-		if line != "" {
-			return line
-		}
-	}
-	return ""
-}
+func firstText(lines []string) string { return cmp.Or(lines...) }
 
 func indented(line string) bool { return strings.HasPrefix(line, " ") || strings.HasPrefix(line, "\t") }
 
