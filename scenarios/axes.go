@@ -3,7 +3,6 @@ package scenarios
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -33,6 +32,7 @@ func (m *Matrix) SetAxis(path string, values []string, names Names) error {
 
 // axes maps fields of scenarios to lists of values.
 type axes struct {
+	readOnly
 	to    *[]Axis
 	names Names
 }
@@ -79,6 +79,7 @@ func written(n *yaml.Node) string {
 
 // settings is a list of combinations to exclude, or of cells to include.
 type settings struct {
+	readOnly
 	exclude *[][]setting
 	include *[]Include
 	names   Names
@@ -115,7 +116,10 @@ func (v settings) read(p *parser, n *yaml.Node) {
 }
 
 // seeds is a number of seeds, or a list of seeds.
-type seeds struct{ to *[]uint64 }
+type seeds struct {
+	readOnly
+	to *[]uint64
+}
 
 // maxSeeds is the maximum number of seeds.
 const maxSeeds = 1000
@@ -140,28 +144,6 @@ func (v seeds) read(p *parser, n *yaml.Node) {
 	}
 }
 
-func (v axes) write() *yaml.Node     { return nil }
-func (v settings) write() *yaml.Node { return nil }
-
-func (v seeds) write() *yaml.Node {
-	list := &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle}
-	for _, s := range *v.to {
-		list.Content = append(list.Content, scalar(strconv.FormatUint(s, 10)))
-	}
-	return list
-}
-
 func (v axes) form() string     { return "lists of values by field" }
 func (v settings) form() string { return "list of settings" }
 func (v seeds) form() string    { return "number or list" }
-
-func (v axes) schema() schema {
-	return schema{"type": "object", "additionalProperties": schema{"type": "array", "minItems": 1}}
-}
-
-func (v settings) schema() schema { return schema{"type": "array", "items": schema{"type": "object"}} }
-
-func (v seeds) schema() schema {
-	number := schema{"type": "integer", "minimum": 0}
-	return schema{"anyOf": []schema{number, {"type": "array", "items": number}}}
-}

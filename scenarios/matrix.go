@@ -97,10 +97,10 @@ func matrixTable(m *Matrix, n Names) object {
 	return object{
 		{"version", "version of the matrix format", versionField{&m.Version}},
 		{"scenarios", "names of built-in scenarios, or files relative to this one", wordList{&m.Scenarios, "scenario", nil}},
-		{"axes", "scenario fields to vary, each with a list of values", axes{&m.Axes, n}},
-		{"seeds", "number of seeds (1, 2, …), or a list of seeds", seeds{&m.Seeds}},
-		{"exclude", "combinations to skip", settings{&m.Exclude, nil, n}},
-		{"include", "extra cells, each a scenario and its settings", settings{nil, &m.Include, n}},
+		{"axes", "scenario fields to vary, each with a list of values", axes{to: &m.Axes, names: n}},
+		{"seeds", "number of seeds (1, 2, …), or a list of seeds", seeds{to: &m.Seeds}},
+		{"exclude", "combinations to skip", settings{exclude: &m.Exclude, names: n}},
+		{"include", "extra cells, each a scenario and its settings", settings{include: &m.Include, names: n}},
 		{"budget", "time after which no new cell starts", duration(&m.Budget)},
 	}
 }

@@ -11,7 +11,10 @@ import (
 )
 
 // presets maps names to a choice of settings, or to a list of choices.
-type presets struct{ to *[]profile.Preset }
+type presets struct {
+	readOnly
+	to *[]profile.Preset
+}
 
 func (v presets) read(p *parser, n *yaml.Node) {
 	*v.to = nil
@@ -36,14 +39,13 @@ func presetTable(s *profile.Settings) object {
 	return object{{"settings", "", texts{&s.Args}}, {"variables", "", numbers(&s.Variables)}}
 }
 
-func (v presets) write() *yaml.Node { return nil } // only the defaults of a target file are ever written
-
-func (v presets) schema() schema { return schema{"type": "object"} }
-
 func (v presets) form() string { return "settings by name" }
 
 // events maps occasions to the lines of a log that faults can wait for.
-type events struct{ to *profile.Events }
+type events struct {
+	readOnly
+	to *profile.Events
+}
 
 var logEvent = regexp.MustCompile(`^log:[^\s#"]+$`)
 
@@ -66,9 +68,5 @@ func (v events) read(p *parser, n *yaml.Node) {
 		(*v.to)[occasion] = lists[i]
 	}
 }
-
-func (v events) write() *yaml.Node { return nil }
-
-func (v events) schema() schema { return schema{"type": "object"} }
 
 func (v events) form() string { return "lists by phase" }

@@ -173,17 +173,17 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		{"name", "name of the store; default: the file's name", text{&s.Name}},
 		{"doc", "description of the store", text{&s.Doc}},
 		{"nodes", "number of members, if the store requires a specific number; 0 = any", integer(&s.Nodes)},
-		{"command", "program that runs a member, and its arguments; it must not daemonize; only `bench --endpoints` works without it", wordsOf{&s.Command}},
-		{"compose", "a Docker Compose file whose services are the members, in place of `command` (docs/guides/compose.md)", composeOf{&s.Compose}},
-		{"first-args", "arguments that replace those of `command` for the first member, which creates the cluster that the others join", argumentsOf{wordsOf{&s.FirstArgs}}},
-		{"restart-args", "arguments that replace those of `command` when a member restarts with its data; default: the member's previous arguments", argumentsOf{wordsOf{&s.RestartArgs}}},
-		{"join-args", "arguments that replace those of `command` for a member that was removed and rejoins without its data; default: those of `command`", argumentsOf{wordsOf{&s.JoinArgs}}},
+		{"command", "program that runs a member, and its arguments; it must not daemonize; only `bench --endpoints` works without it", wordsOf{to: &s.Command}},
+		{"compose", "a Docker Compose file whose services are the members, in place of `command` (docs/guides/compose.md)", composeOf{to: &s.Compose}},
+		{"first-args", "arguments that replace those of `command` for the first member, which creates the cluster that the others join", argumentsOf{wordsOf{to: &s.FirstArgs}}},
+		{"restart-args", "arguments that replace those of `command` when a member restarts with its data; default: the member's previous arguments", argumentsOf{wordsOf{to: &s.RestartArgs}}},
+		{"join-args", "arguments that replace those of `command` for a member that was removed and rejoins without its data; default: those of `command`", argumentsOf{wordsOf{to: &s.JoinArgs}}},
 		{"start", "how the members of a new cluster are started: all at once, or each when the one before it is ready; default: in order if the file has `first-args`", choice{&s.Start, []string{target.Together, target.InOrder}}},
-		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` picks one at random, as hunts do", storeSettings{&s.Settings}},
+		{"settings", "values that runs may choose for `{setting.name}`, such as snapshot thresholds; the first one is the default, and `target.vary` picks one at random, as hunts do", storeSettings{to: &s.Settings}},
 		{"env", "environment variables of the members; they also get PATH, HOME, TMPDIR, and the variables that make Python, Rust, and UBSan print stack traces", namedTexts{texts{&s.Env}}},
 		{"files", "contents of files to write into a member's working directory, or as `{data}/NAME` into its data directory, before each start without data", textFiles{texts{&s.Files}}},
 		{"ports", "names of the ports on which a member listens; the first one is for clients. `cql=9042` fixes a number, and " +
-			"`grpc=client+1000` derives it", portNames{&s.Ports, &s.PortNumbers}},
+			"`grpc=client+1000` derives it", portNames{wordList{&s.Ports, "port", nil}, &s.PortNumbers}},
 		{"peers", "the list of members that each member gets as `{peers}`", object{
 			{"each", "template for each member's entry in the list", text{&s.Peers.Each}},
 			{"join", "separator between the entries of two members; with a space, an argument that is only `{peers}` becomes several", text{&s.Peers.Join}},
@@ -191,18 +191,18 @@ func storeTable(s *target.Store, version *int, n Names) object {
 		}},
 		{"ready", "readiness probe; default: the member accepts client connections", probeTable(&s.Ready)},
 		{"leader", "a probe that succeeds only on the leader; default: the leader is the only member that acknowledges writes; if all do, faults that target the leader hit any member", probeTable(&s.Leader)},
-		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, with the placeholders of the first member, and is repeated until it exits with 0", wordsOf{&s.Setup}},
+		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, with the placeholders of the first member, and is repeated until it exits with 0", wordsOf{to: &s.Setup}},
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md; default: `simulate.client` is built", vetted{text{&s.Client}, n.Client}},
 	}, apiTable(s), object{
-		{"levels", "the store's consistency levels, strictest first, with what reads (linearizable, sequential, or stale) and writes (durable or lossy) guarantee; default: linearizable and durable", levels{&s.Levels}},
+		{"levels", "the store's consistency levels, strictest first, with what reads (linearizable, sequential, or stale) and writes (durable or lossy) guarantee; default: linearizable and durable", levels{to: &s.Levels}},
 		{"faults", "faults that the store is designed to tolerate; default: all that are possible", wordList{&s.Faults, "fault", n.Faults}},
 		{"max-value", "size of the largest value that the store accepts; hunts, and the writes that Whitewater adds around faults, stay within it; 0 = no limit is known", size((*units.Size)(&s.MaxValue))},
 		{"election-timeout", "how long the members need to replace a leader that has failed; hunts and the liveness checks scale their timeouts with it; 0 = a hunt measures it", duration(&s.Election)},
 		{"recovery-timeout", "how long a member may need to catch up or serve again after faults, for a store with slow timers of its own; it can only raise the default of at least 30s, and doesn't excuse a stall of the whole cluster during the load", duration(&s.Recovery)},
 		{"presets", "named groups of settings that hunts use to make rare events common (docs/STORES.md#presets): `settings` and `variables`, or a list " +
-			"of such choices", presets{&s.Presets}},
+			"of such choices", presets{to: &s.Presets}},
 		{"snapshot-after", "how many writes a member must miss, with the default settings, to need a snapshot; 0 = not known", integer(&s.SnapshotAfter)},
-		{"events", "log lines that can trigger a hunt's faults, such as `log:installed.snapshot`, grouped by when they occur: `steady`, `election`, `restart`, or `catch-up`; a hunt also discovers some itself", events{&s.Events}},
+		{"events", "log lines that can trigger a hunt's faults, such as `log:installed.snapshot`, grouped by when they occur: `steady`, `election`, `restart`, or `catch-up`; a hunt also discovers some itself", events{to: &s.Events}},
 		{"promises", "additional guarantees to check (docs/STORES.md#promises): " + strings.Join(history.Promises, ", "), wordList{&s.Promises, "promise", history.Promises}},
 		{"simulate", "the Go packages that `--simulate` builds, as `go build` finds them in the file's directory; runs in real time also build them if `command` or `client` names a missing file below `{here}`", object{
 			{"server", "replaces the first word of `command`", text{&s.Simulate.Server}},
@@ -231,7 +231,7 @@ func matching(form *regexp.Regexp, expected string) func(string) error {
 func probeTable(p *target.Probe) object {
 	return object{
 		{"http", "path of an HTTP request that succeeds with a status of 200 to 299, on the clients' port or, as `{address.PORT}/path`, on another one", text{&p.HTTP}},
-		{"command", "program that must exit with code 0", wordsOf{&p.Command}},
+		{"command", "program that must exit with code 0", wordsOf{to: &p.Command}},
 		{"contains", "text that the response or the output must contain", text{&p.Contains}},
 	}
 }
@@ -252,7 +252,10 @@ func TargetReference() string {
 }
 
 // wordsOf is a program with its arguments: a list of words, because no shell reads them.
-type wordsOf struct{ to *[]string }
+type wordsOf struct {
+	readOnly
+	to *[]string
+}
 
 func (v wordsOf) read(p *parser, n *yaml.Node) {
 	if n.Kind != yaml.SequenceNode || len(n.Content) == 0 {
@@ -275,10 +278,6 @@ func (v wordsOf) addWords(p *parser, list *yaml.Node) {
 	}
 }
 
-func (v wordsOf) write() *yaml.Node { return wordList{to: v.to}.write() }
-
-func (v wordsOf) schema() schema { return schema{"type": "array", "items": schema{"type": "string"}} }
-
 func (v wordsOf) form() string { return "list of words" }
 
 // argumentsOf are the words after a program's name. There may be none.
@@ -294,7 +293,10 @@ func (v argumentsOf) read(p *parser, n *yaml.Node) {
 }
 
 // storeSettings maps the names of settings to their values. Their order counts.
-type storeSettings struct{ to *[]target.Setting }
+type storeSettings struct {
+	readOnly
+	to *[]target.Setting
+}
 
 func (v storeSettings) read(p *parser, n *yaml.Node) {
 	*v.to = nil
@@ -318,26 +320,11 @@ func (v storeSettings) read(p *parser, n *yaml.Node) {
 	})
 }
 
-func (v storeSettings) write() *yaml.Node {
-	if len(*v.to) == 0 {
-		return nil
-	}
-	n := &yaml.Node{Kind: yaml.MappingNode}
-	for _, setting := range *v.to {
-		n.Content = append(n.Content, quoted(setting.Name), wordList{to: &setting.Values}.write())
-	}
-	return n
-}
-
-func (v storeSettings) schema() schema {
-	return schema{"type": "object", "additionalProperties": schema{"type": "array", "minItems": 1}}
-}
-
 func (v storeSettings) form() string { return "lists of values by name" }
 
 // portNames are the names of a member's ports, each with an optional number after an equals sign.
 type portNames struct {
-	to      *[]string
+	wordList
 	numbers *map[string]string
 }
 
@@ -345,7 +332,7 @@ var portForm = regexp.MustCompile(`^[a-z0-9-]+$`)
 
 func (v portNames) read(p *parser, n *yaml.Node) {
 	before := len(p.problems)
-	wordList{v.to, "port", nil}.read(p, n)
+	v.wordList.read(p, n)
 	if len(p.problems) > before {
 		return
 	}
@@ -370,20 +357,6 @@ func (v portNames) read(p *parser, n *yaml.Node) {
 	}
 }
 
-func (v portNames) write() *yaml.Node {
-	entries := slices.Clone(*v.to)
-	for i, name := range entries {
-		if number, given := (*v.numbers)[name]; given {
-			entries[i] += "=" + number
-		}
-	}
-	return wordList{to: &entries}.write()
-}
-
-func (v portNames) schema() schema { return wordList{what: "port"}.schema() }
-
-func (v portNames) form() string { return "list of names" }
-
 // namedTexts are texts by name, such as environment variables or headers.
 type namedTexts struct{ texts }
 
@@ -405,7 +378,10 @@ func (v textFiles) read(p *parser, n *yaml.Node) {
 func (v textFiles) form() string { return "contents by file name" }
 
 // levels maps names of levels to what they guarantee. Their order counts.
-type levels struct{ to *[]target.Level }
+type levels struct {
+	readOnly
+	to *[]target.Level
+}
 
 func (v levels) read(p *parser, n *yaml.Node) {
 	*v.to = nil
@@ -426,21 +402,6 @@ func (v levels) fields(l *target.Level) object {
 		{"reads", "what reads guarantee", choice{&l.Reads, []string{target.Linearizable, target.Sequential, target.Stale}}},
 		{"writes", "what acknowledged writes guarantee", choice{&l.Writes, []string{target.Durable, target.Lossy}}},
 	}
-}
-
-func (v levels) write() *yaml.Node {
-	if len(*v.to) == 0 {
-		return nil
-	}
-	n := &yaml.Node{Kind: yaml.MappingNode}
-	for _, level := range *v.to {
-		n.Content = append(n.Content, quoted(level.Name), v.fields(&level).write())
-	}
-	return n
-}
-
-func (v levels) schema() schema {
-	return schema{"type": "object", "additionalProperties": v.fields(&target.Level{}).schema()}
 }
 
 func (v levels) form() string { return "guarantees by name" }

@@ -26,25 +26,25 @@ func apiTable(s *target.Store) object {
 	return object{
 		{"api", "protocol of the first port, which selects a built-in client instead of `client`", choice{&api.Protocol, protocols}},
 		{"proto", "the .proto file of a gRPC store, relative to this file's directory; default: use server reflection", text{&api.Proto}},
-		{described.Read, "how to read `{key}`", callOf{s, described.Read}},
-		{described.Write, "how to write `{value}`", callOf{s, described.Write}},
-		{described.CAS, "how to write `{value}` if the key has `{expected}`, or the version `{read.PATH}`", callOf{s, described.CAS}},
-		{described.Delete, "how to delete `{key}`", callOf{s, described.Delete}},
-		{described.Append, "how to append `{value}` to the list `{key}`", callOf{s, described.Append}},
-		{described.ReadList, "how to read the whole list `{key}`", callOf{s, described.ReadList}},
-		{described.LocalRead, "how to read `{key}` from the member's own state", callOf{s, described.LocalRead}},
-		{"not-leader", "responses that guarantee that the request never takes effect", conditions{&api.NotLeader}},
-		{"doubtful", "responses that look definite, but leave the outcome unknown", conditions{&api.Doubtful}},
-		{described.Login, "request that returns a token, which other requests send as `{login.PATH}`", callOf{s, described.Login}},
-		{described.Init, "request to the first member that creates the cluster or a table; may be a list", callOf{s, described.Init}},
-		{described.Join, "request that joins each additional member to the cluster", callOf{s, described.Join}},
-		{described.AfterStart, "request that is sent to a member each time it starts; may be a list", callOf{s, described.AfterStart}},
-		{described.Status, "request for a member's leader, term, applied index, and more", callOf{s, described.Status}},
-		{described.Snapshot, "request that makes a member take a snapshot", callOf{s, described.Snapshot}},
-		{described.Transfer, "request that makes the leader transfer its leadership", callOf{s, described.Transfer}},
-		{described.Remove, "request that asks the leader to remove a member", callOf{s, described.Remove}},
-		{described.Add, "request that asks the leader to add a member that has been started without data; default: `join`", callOf{s, described.Add}},
-		{described.AddLearner, "request that adds a member as a non-voting learner, so that it can catch up before `add-member`", callOf{s, described.AddLearner}},
+		{described.Read, "how to read `{key}`", callOf{store: s, name: described.Read}},
+		{described.Write, "how to write `{value}`", callOf{store: s, name: described.Write}},
+		{described.CAS, "how to write `{value}` if the key has `{expected}`, or the version `{read.PATH}`", callOf{store: s, name: described.CAS}},
+		{described.Delete, "how to delete `{key}`", callOf{store: s, name: described.Delete}},
+		{described.Append, "how to append `{value}` to the list `{key}`", callOf{store: s, name: described.Append}},
+		{described.ReadList, "how to read the whole list `{key}`", callOf{store: s, name: described.ReadList}},
+		{described.LocalRead, "how to read `{key}` from the member's own state", callOf{store: s, name: described.LocalRead}},
+		{"not-leader", "responses that guarantee that the request never takes effect", conditions{to: &api.NotLeader}},
+		{"doubtful", "responses that look definite, but leave the outcome unknown", conditions{to: &api.Doubtful}},
+		{described.Login, "request that returns a token, which other requests send as `{login.PATH}`", callOf{store: s, name: described.Login}},
+		{described.Init, "request to the first member that creates the cluster or a table; may be a list", callOf{store: s, name: described.Init}},
+		{described.Join, "request that joins each additional member to the cluster", callOf{store: s, name: described.Join}},
+		{described.AfterStart, "request that is sent to a member each time it starts; may be a list", callOf{store: s, name: described.AfterStart}},
+		{described.Status, "request for a member's leader, term, applied index, and more", callOf{store: s, name: described.Status}},
+		{described.Snapshot, "request that makes a member take a snapshot", callOf{store: s, name: described.Snapshot}},
+		{described.Transfer, "request that makes the leader transfer its leadership", callOf{store: s, name: described.Transfer}},
+		{described.Remove, "request that asks the leader to remove a member", callOf{store: s, name: described.Remove}},
+		{described.Add, "request that asks the leader to add a member that has been started without data; default: `join`", callOf{store: s, name: described.Add}},
+		{described.AddLearner, "request that adds a member as a non-voting learner, so that it can catch up before `add-member`", callOf{store: s, name: described.AddLearner}},
 	}
 }
 
@@ -118,6 +118,7 @@ func maelstromTarget(command string) ([]byte, error) {
 
 // callOf is a request of a built-in client: its text, or fields that also describe its answers.
 type callOf struct {
+	readOnly
 	store *target.Store
 	name  string
 }
@@ -164,7 +165,7 @@ func (v callOf) fields(c *described.Call) object {
 	all := object{
 		{"send", "the text of the request", text{&c.Send}},
 		{"headers", "headers to send with it", namedTexts{texts{&c.Headers}}},
-		{"ok", "responses that indicate success; default: the protocol's usual success responses", conditions{&c.OK}},
+		{"ok", "responses that indicate success; default: the protocol's usual success responses", conditions{to: &c.OK}},
 	}
 	add := func(calls []string, fields object) {
 		if slices.Contains(calls, v.name) {
@@ -177,13 +178,13 @@ func (v callOf) fields(c *described.Call) object {
 		{"encoding", "encoding of the value; default: none", choice{&c.Encoding, []string{"base64", "hex"}}},
 	})
 	add(append(reads, described.CAS, described.Delete), object{
-		{"absent", "responses that mean that the key doesn't exist", conditions{&c.Absent}},
+		{"absent", "responses that mean that the key doesn't exist", conditions{to: &c.Absent}},
 	})
 	add([]string{described.CAS}, object{
-		{"conflict", "responses that mean that the key's value wasn't `{expected}`, or that its version had changed", conditions{&c.Conflict}},
+		{"conflict", "responses that mean that the key's value wasn't `{expected}`, or that its version had changed", conditions{to: &c.Conflict}},
 	})
 	add([]string{described.Login}, object{
-		{"expired", "responses with which the store rejects a token; default: 401, 403, `Unauthenticated`, `PermissionDenied`", conditions{&c.Expired}},
+		{"expired", "responses with which the store rejects a token; default: 401, 403, `Unauthenticated`, `PermissionDenied`", conditions{to: &c.Expired}},
 	})
 	add([]string{described.Read, described.Write, described.CAS, described.Delete, described.Append, described.ReadList}, object{
 		{"levels", "requests to send instead of `send`, by consistency level", namedTexts{texts{&c.Levels}}},
@@ -193,7 +194,7 @@ func (v callOf) fields(c *described.Call) object {
 	})
 	add([]string{described.Join}, object{
 		{"to", "which member gets the request: the one that joins, or by default the leader, or else the first member", choice{&v.store.Join.To, []string{"first", target.ToMember}}},
-		{"command", "program to run with the joining member's placeholders, in place of a request", wordsOf{&v.store.Join.Command}},
+		{"command", "program to run with the joining member's placeholders, in place of a request", wordsOf{to: &v.store.Join.Command}},
 	})
 	add([]string{described.Remove, described.Add, described.AddLearner, described.Transfer}, object{
 		{"to", "which member gets the request: the affected member, or by default the leader", choice{&c.To, []string{"leader", target.ToMember}}},
@@ -207,29 +208,23 @@ func statusTable(report *described.Report) object {
 	return object{
 		{"id", "path of the store's own name for this member, or a template such as `node-{serial}`", text{&report.ID}},
 		{"leader", "path of the leader that the member knows", text{&report.Leader}},
-		{"leads", "responses that only the leader returns", conditions{&report.Leads}},
+		{"leads", "responses that only the leader returns", conditions{to: &report.Leads}},
 		{"term", "path of the member's Raft term", text{&report.Term}},
 		{"applied", "path of the index of the last log entry that it has applied", text{&report.Applied}},
 		{"hash", "path of a hash of its data after exactly that entry", text{&report.Hash}},
 		{"rev", "path of the revision of the last change that it has applied", text{&report.Revision}},
 		{"members", "path of the list of members", text{&report.Members}},
-		{"votes", "responses that a member only returns once it has fully joined", conditions{&report.Votes}},
+		{"votes", "responses that a member only returns once it has fully joined", conditions{to: &report.Votes}},
 	}
-}
-
-func (v callOf) write() *yaml.Node { return nil } // target files are only read
-
-func (v callOf) schema() schema {
-	if v.takesList() {
-		return schema{"type": []string{"string", "object", "array"}}
-	}
-	return schema{"type": []string{"string", "object"}}
 }
 
 func (v callOf) form() string { return "request" }
 
 // conditions describe answers: one, or a list of them.
-type conditions struct{ to *described.Conditions }
+type conditions struct {
+	readOnly
+	to *described.Conditions
+}
 
 var httpStatus = regexp.MustCompile(`^[1-5]\d\d$`)
 
@@ -262,9 +257,5 @@ func (v conditions) read(p *parser, n *yaml.Node) {
 		*v.to = append(*v.to, c)
 	}
 }
-
-func (v conditions) write() *yaml.Node { return nil }
-
-func (v conditions) schema() schema { return schema{} }
 
 func (v conditions) form() string { return "answers" }

@@ -10,21 +10,24 @@ import (
 )
 
 // composeOf is the compose field of a target file: the names of files, or an object that has them.
-type composeOf struct{ to **compose.Project }
+type composeOf struct {
+	readOnly
+	to **compose.Project
+}
 
 func (composeOf) fields(r *compose.Request) object {
 	return object{
-		{"file", "the Compose file, relative to the target file, with its `.override` file; or several, as with `docker compose -f`", oneOrMore{&r.Files}},
-		{"members", "the services that are members, as `NAME`, or as `NAME:PORT` with the port for clients; default: those that share an image and are alike", oneOrMore{&r.Members}},
-		{"setup", "services that prepare the cluster; they run in order when all members are ready, and each is repeated until it exits with 0", oneOrMore{&r.Setup}},
-		{"data", "directories in the containers that start empty, or with the image's files, and that disk faults reach; volumes always do", oneOrMore{&r.Data}},
+		{"file", "the Compose file, relative to the target file, with its `.override` file; or several, as with `docker compose -f`", oneOrMore{to: &r.Files}},
+		{"members", "the services that are members, as `NAME`, or as `NAME:PORT` with the port for clients; default: those that share an image and are alike", oneOrMore{to: &r.Members}},
+		{"setup", "services that prepare the cluster; they run in order when all members are ready, and each is repeated until it exits with 0", oneOrMore{to: &r.Setup}},
+		{"data", "directories in the containers that start empty, or with the image's files, and that disk faults reach; volumes always do", oneOrMore{to: &r.Data}},
 	}
 }
 
 func (v composeOf) read(p *parser, n *yaml.Node) {
 	project, before := &compose.Project{}, len(p.problems)
 	if n.Kind != yaml.MappingNode {
-		oneOrMore{&project.Files}.read(p, n)
+		oneOrMore{to: &project.Files}.read(p, n)
 	} else {
 		v.fields(&project.Request).read(p, n)
 	}
@@ -36,28 +39,16 @@ func (v composeOf) read(p *parser, n *yaml.Node) {
 
 func (v composeOf) longForm() object { return v.fields(&compose.Request{}) }
 
-func (composeOf) write() *yaml.Node { return nil }
-
-func (v composeOf) schema() schema {
-	return schema{"anyOf": []schema{oneOrMore{}.schema(), v.longForm().schema()}}
-}
-
 func (composeOf) form() string { return "file, or fields" }
 
 // oneOrMore is a list of words, which needs no brackets if it only has one.
-type oneOrMore struct{ to *[]string }
+type oneOrMore wordsOf
 
 func (v oneOrMore) read(p *parser, n *yaml.Node) {
 	if *v.to = nil; n.Kind != yaml.SequenceNode {
 		n = &yaml.Node{Content: []*yaml.Node{n}}
 	}
 	wordsOf(v).addWords(p, n)
-}
-
-func (v oneOrMore) write() *yaml.Node { return wordsOf(v).write() }
-
-func (v oneOrMore) schema() schema {
-	return schema{"anyOf": []schema{{"type": "string"}, wordsOf(v).schema()}}
 }
 
 func (v oneOrMore) form() string { return wordsOf(v).form() }

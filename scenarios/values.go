@@ -23,6 +23,13 @@ type value interface {
 	form() string // description of its form
 }
 
+// readOnly is embedded in the values that only target files and matrices have. Those files are never written, and have no JSON schema.
+type readOnly struct{}
+
+func (readOnly) write() *yaml.Node { return nil }
+
+func (readOnly) schema() schema { return schema{} }
+
 // field is a name in an object, with its value. The table of fields is used for parsing, writing, the JSON schema, and
 // the documentation.
 type field struct {
