@@ -18,13 +18,9 @@ type randomFaults struct {
 }
 
 func (v randomFaults) read(p *parser, n *yaml.Node) {
-	items := []*yaml.Node{n}
-	if n.Kind == yaml.SequenceNode {
-		items = n.Content
-	}
 	names := &yaml.Node{Kind: yaml.SequenceNode}
 	*v.variants = nil
-	for _, item := range items {
+	for _, item := range itemsOf(n) {
 		name := *resolve(item)
 		entry := name.Value
 		written, _, _ := strings.Cut(entry, ":")

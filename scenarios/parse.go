@@ -153,6 +153,14 @@ func resolve(n *yaml.Node) *yaml.Node {
 	return n
 }
 
+// itemsOf returns the items of a list. Any other node stands for a list with one item.
+func itemsOf(n *yaml.Node) []*yaml.Node {
+	if n.Kind == yaml.SequenceNode {
+		return n.Content
+	}
+	return []*yaml.Node{n}
+}
+
 // each calls f for each key of a mapping. It reports values that aren't mappings, invalid keys, and duplicates.
 func (p *parser) each(n *yaml.Node, f func(key, content *yaml.Node)) {
 	if n.Kind != yaml.MappingNode {

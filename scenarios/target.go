@@ -271,7 +271,7 @@ func (v wordsOf) read(p *parser, n *yaml.Node) {
 
 // addWords appends the items of a list.
 func (v wordsOf) addWords(p *parser, list *yaml.Node) {
-	for _, item := range list.Content {
+	for _, item := range itemsOf(list) {
 		if item = resolve(item); p.isScalar(item, "word") {
 			*v.to = append(*v.to, item.Value)
 		}

@@ -229,11 +229,7 @@ type conditions struct {
 var httpStatus = regexp.MustCompile(`^[1-5]\d\d$`)
 
 func (v conditions) read(p *parser, n *yaml.Node) {
-	items := []*yaml.Node{n}
-	if n.Kind == yaml.SequenceNode {
-		items = n.Content
-	}
-	for _, item := range items {
+	for _, item := range itemsOf(n) {
 		var c described.Condition
 		before := len(p.problems)
 		switch item = resolve(item); {

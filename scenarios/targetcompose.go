@@ -45,9 +45,7 @@ func (composeOf) form() string { return "file, or fields" }
 type oneOrMore wordsOf
 
 func (v oneOrMore) read(p *parser, n *yaml.Node) {
-	if *v.to = nil; n.Kind != yaml.SequenceNode {
-		n = &yaml.Node{Content: []*yaml.Node{n}}
-	}
+	*v.to = nil
 	wordsOf(v).addWords(p, n)
 }
 

@@ -119,11 +119,7 @@ func (v vetted) read(p *parser, n *yaml.Node) {
 	if v.value.read(p, n); v.check == nil || len(p.problems) > before {
 		return
 	}
-	items := []*yaml.Node{n}
-	if n.Kind == yaml.SequenceNode {
-		items = n.Content
-	}
-	for _, item := range items {
+	for _, item := range itemsOf(n) {
 		if item = resolve(item); item == n && n.Value == "" {
 			continue // not set
 		}
@@ -291,12 +287,8 @@ type wordList struct {
 }
 
 func (v wordList) read(p *parser, n *yaml.Node) {
-	list := []*yaml.Node{n}
-	if n.Kind == yaml.SequenceNode {
-		list = n.Content
-	}
 	*v.to = nil
-	for _, item := range list {
+	for _, item := range itemsOf(n) {
 		item = resolve(item)
 		switch word := listedAs(item.Value, v.allowed); {
 		case !p.isScalar(item, v.what):
