@@ -18,17 +18,8 @@ const DefaultName = "register-chaos"
 
 // Builtin returns the names of the built-in scenarios in alphabetical order, with the default first.
 func Builtin() []string {
-	names := under("builtin")
-	slices.SortStableFunc(names, func(a, b string) int {
-		switch DefaultName {
-		case a:
-			return -1
-		case b:
-			return 1
-		}
-		return 0
-	})
-	return names
+	others := slices.DeleteFunc(under("builtin"), func(name string) bool { return name == DefaultName })
+	return slices.Insert(others, 0, DefaultName)
 }
 
 // Catalogue returns the names of the scenarios for documented claims.
