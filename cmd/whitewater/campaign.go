@@ -94,7 +94,7 @@ func (a *app) endWith(r *running, o campaign.Outcome, all several) error {
 		}
 	}
 	a.files.present(o.Exit, nil)
-	return finish(o.Exit, errors.Join(a.showOutcome(r.out, o), r.out.copySeries(all), a.githubSeries(r.out, all, o)))
+	return finish(o.Exit, errors.Join(a.showOutcome(r.out, o), r.out.writeCopies(all.Export), a.githubSeries(r.out, all, o)))
 }
 
 // showOutcome writes an outcome that isn't that of a single run to stdout.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -105,7 +106,7 @@ func (a *app) settleFiles(code int, why string) {
 		info, err := os.Stat(path)
 		foreign := err == nil && info.Mode().IsRegular() && !isReport(path, format)
 		if !foreign && (c.run != nil || slices.Contains([]string{"junit", "json", "markdown"}, format)) {
-			_ = writeFormat(formatAt(format, path), path, sum)
+			_ = writeFile(path, func(w io.Writer) error { return exportRun(w, sum, format, filepath.Dir(path)) })
 		}
 	}
 	if c.github && a.getenv("GITHUB_ACTIONS") == "true" {

@@ -81,7 +81,8 @@ func checkAllowed(outcomes []string) error {
 func (a *app) present(o *outputs, s *reports.Summary) error {
 	defer a.browse(o, s.Report)
 	a.files.present(s.Exit, s)
-	return errors.Join(heard(a.result(o, s)), o.writeCopies(s), a.github(o, s))
+	export := func(w io.Writer, format, folder string) error { return exportRun(w, s, format, folder) }
+	return errors.Join(heard(a.result(o, s)), o.writeCopies(export), a.github(o, s))
 }
 
 // heard ignores that stdout is closed, as when a terminal was closed: the result is in the run's folder.
@@ -102,42 +103,39 @@ func (a *app) result(o *outputs, s *reports.Summary) error {
 	return f.Write(a.printed(f.Name), s)
 }
 
-func (o *outputs) writeCopies(s *reports.Summary) (all error) {
+// writeCopies writes the files that the flags ask for. export writes one format, for a file in the given folder.
+func (o *outputs) writeCopies(export func(w io.Writer, format, folder string) error) (all error) {
 	for _, c := range copyFlags {
 		path := *o.copies[c.format]
 		if path == "" {
 			continue
 		}
-		if err := writeFormat(formatAt(c.format, path), path, s); err != nil {
+		if err := writeFile(path, func(w io.Writer) error { return export(w, c.format, filepath.Dir(path)) }); err != nil {
 			all = errors.Join(all, environment(fmt.Errorf("--%s: %w", c.flag, err)))
 		}
 	}
 	return all
 }
 
-// formatAt is the format of a copy at a path.
-func formatAt(name, path string) reports.Format {
-	if name == "html" {
-		return pageAt(path)
+// exportRun writes a run's report in one format, for a file in the given folder. The links of the page lead from there to the run's folder,
+// if there is one.
+func exportRun(w io.Writer, s *reports.Summary, format, folder string) (err error) {
+	if format != "html" {
+		f, _ := reports.Find(format)
+		return f.Write(w, s)
 	}
-	f, _ := reports.Find(name)
-	return f
-}
-
-// pageAt is the report page for a place of its own: its links lead from there to the run's folder, if there is one.
-func pageAt(path string) reports.Format {
-	return reports.Format{Render: func(s *reports.Summary) ([]reports.Output, error) {
-		folder := ""
-		if s.Report != "" {
-			var err error
-			if folder, err = between(filepath.Dir(path), filepath.Dir(s.Report)); err != nil {
-				return nil, err
-			}
+	link := ""
+	if s.Report != "" {
+		if link, err = between(folder, filepath.Dir(s.Report)); err != nil {
+			return err
 		}
-		var page bytes.Buffer
-		err := html.WriteFrom(&page, s, folder)
-		return []reports.Output{{Path: path, Data: page.Bytes()}}, err
-	}}
+	}
+	var page bytes.Buffer
+	if err := html.WriteFrom(&page, s, link); err != nil {
+		return err
+	}
+	_, err = page.WriteTo(w)
+	return err
 }
 
 // between is the way from one folder to another, either of which may be relative to where the program was called.
@@ -148,11 +146,6 @@ func between(from, to string) (string, error) {
 		return "", err
 	}
 	return filepath.Rel(from, to)
-}
-
-// writeFormat writes one report to a file, making its folder.
-func writeFormat(f reports.Format, path string, s *reports.Summary) error {
-	return writeFile(path, func(w io.Writer) error { return f.Write(w, s) })
 }
 
 // writeFile writes a file that a call has asked for, making its folder.

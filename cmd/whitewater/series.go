@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -54,20 +53,6 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 type several interface {
 	Export(w io.Writer, format, folder string) error
 	Runs() []*reports.Summary
-}
-
-// copySeries writes the files that the flags ask for.
-func (o *outputs) copySeries(s several) (all error) {
-	for _, c := range copyFlags {
-		path := *o.copies[c.format]
-		if path == "" {
-			continue
-		}
-		if err := writeFile(path, func(w io.Writer) error { return s.Export(w, c.format, filepath.Dir(path)) }); err != nil {
-			all = errors.Join(all, environment(fmt.Errorf("--%s: %w", c.flag, err)))
-		}
-	}
-	return all
 }
 
 // githubSeries writes a GitHub workflow's step summary, outputs, and annotations.
