@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -74,17 +75,12 @@ func exportCommand(a *app) *cobra.Command {
 			defer func() { err = errors.Join(err, f.Close()) }()
 			out = f
 		}
-		for _, f := range histories {
-			if f.name != format.value {
-				continue
-			}
-			buffered := bufio.NewWriter(out)
-			if err := f.write(cmd.Context(), buffered, s); err != nil {
-				return environment(err)
-			}
-			return buffered.Flush()
+		chosen := histories[slices.Index(forms, format.value)]
+		buffered := bufio.NewWriter(out)
+		if err := chosen.write(cmd.Context(), buffered, s); err != nil {
+			return environment(err)
 		}
-		return nil
+		return buffered.Flush()
 	}
 	return cmd
 }

@@ -123,32 +123,27 @@ func listCommand(a *app) *cobra.Command {
 	}
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		kind := cmp.Or(catalogAliases[args[0]], args[0])
-		if !slices.Contains(kinds, kind) {
+		i := slices.Index(kinds, cmp.Or(catalogAliases[args[0]], args[0]))
+		if i < 0 {
 			return usage(scenarios.Unknown("catalog", args[0], kinds))
 		}
-		return a.list(kind, format.value)
+		return a.list(catalogs[i].entries, format.value)
 	}
 	return cmd
 }
 
-func (a *app) list(kind, format string) error {
-	for _, c := range catalogs {
-		if c.name != kind {
-			continue
-		}
-		all, err := c.entries()
-		if err != nil {
-			return err
-		}
-		if format == "json" {
-			return layout.JSON(a.out, all)
-		}
-		var rows [][]string
-		for _, e := range all {
-			rows = append(rows, slices.DeleteFunc([]string{e.Name, e.Kind, e.Doc}, func(cell string) bool { return cell == "" }))
-		}
-		fmt.Fprint(a.out, layout.Columns(rows))
+func (a *app) list(entries func() ([]entry, error), format string) error {
+	all, err := entries()
+	if err != nil {
+		return err
 	}
+	if format == "json" {
+		return layout.JSON(a.out, all)
+	}
+	var rows [][]string
+	for _, e := range all {
+		rows = append(rows, slices.DeleteFunc([]string{e.Name, e.Kind, e.Doc}, func(cell string) bool { return cell == "" }))
+	}
+	fmt.Fprint(a.out, layout.Columns(rows))
 	return nil
 }

@@ -137,7 +137,7 @@ func scenarioSchema(a *app) *cobra.Command {
 func scenarioList(a *app) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List the built-in scenarios", Args: cobra.NoArgs}
 	output := wordFlag(cmd, "output", "o", "output format", "text", "json")
-	cmd.RunE = func(*cobra.Command, []string) error { return a.list("scenarios", output.value) }
+	cmd.RunE = func(*cobra.Command, []string) error { return a.list(scenarioEntries, output.value) }
 	return cmd
 }
 

@@ -97,10 +97,7 @@ func completionCommand(a *app) *cobra.Command {
 			case "fish":
 				return root.GenFishCompletion(a.out, true)
 			}
-			if args[0] == "powershell" {
-				return root.GenPowerShellCompletionWithDesc(a.out)
-			}
-			return fmt.Errorf("no completion for %s", args[0])
+			return root.GenPowerShellCompletionWithDesc(a.out)
 		},
 	}
 }
