@@ -51,10 +51,7 @@ func targetValidate(a *app) *cobra.Command {
 				}
 				huntspace.Preview(cmd.Context(), a.out, r, name, store)
 			}
-			if len(wrong) > 0 {
-				return usage(errors.Join(wrong...))
-			}
-			return nil
+			return usage(errors.Join(wrong...))
 		},
 	}
 }

@@ -96,10 +96,7 @@ func (p *Pair) resolve(ctx context.Context, name, dir string) (err error) {
 			return p.findTargetFile(ctx, dir)
 		}
 	}
-	if err != nil {
-		return failure.Usagef("%w", err)
-	}
-	return nil
+	return failure.Usage(err)
 }
 
 // chooseStore takes the base's own target file, because its server may have other flags. If the server is a module of its own, as with

@@ -169,10 +169,7 @@ func (v *Builds) store() (err error) {
 		v.profiles = []string{filepath.Join(v.last, "base.pprof"), filepath.Join(v.last, "new.pprof")}
 		err = errors.Join(err, os.WriteFile(v.profiles[0], base, 0o644), os.WriteFile(v.profiles[1], other, 0o644))
 	}
-	if err != nil {
-		return failure.Environment(err)
-	}
-	return nil
+	return failure.Environment(err)
 }
 
 func (v *Builds) written(write func(io.Writer, *compare.Comparison) error) string {
