@@ -139,15 +139,11 @@ func toleranceFlag(cmd *cobra.Command) *string {
 	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5%, 15% without interleaving, 1% for counted work")
 }
 
+// toleranceOf reads "5%" as a share; "" = the usual tolerance.
 func toleranceOf(text string) (float64, error) {
 	if text == "" {
 		return compare.UsualTolerance, nil
 	}
-	return percent(text)
-}
-
-// percent reads "5%" as a share.
-func percent(text string) (float64, error) {
 	n, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
 	if err != nil || !(n >= 0 && n < 100) || !strings.HasSuffix(text, "%") {
 		return 0, usagef("--tolerance %s: expected a percentage, such as 5%%", text)

@@ -302,7 +302,7 @@ func (h *Hunt) recordProposed(r campaign.Result) (news []string, err error) {
 // countRun adds a run of the search to the hunt's figures.
 func (s *State) countRun(r campaign.Result) {
 	s.Runs++
-	s.countFaults(r)
+	s.WithFault.add(faultsOf(r)...)
 	s.countGoals(r)
 	if r.Exit() == reports.ExitPass {
 		s.Passed++

@@ -128,9 +128,6 @@ func faultsOf(r campaign.Result) (names []string) {
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
-// countFaults counts a run for each of its faults.
-func (s *State) countFaults(r campaign.Result) { s.WithFault.add(faultsOf(r)...) }
-
 // byChance is the highest probability at which it is no coincidence that all runs with a reason had one fault.
 const byChance = .001
 

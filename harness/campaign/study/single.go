@@ -160,8 +160,8 @@ func (t *Single) describeSize(early bool) string {
 	}
 	if list := t.reducer.List; list != nil && list.Scenario == nil {
 		fmt.Fprintf(&b, "\nthe load wasn't reduced to a request list: %s\n", list.WhyNone)
-	} else if list != nil && list.Remark() != "" {
-		b.WriteString(list.Remark() + "\n")
+	} else if list != nil && list.Remark != "" {
+		b.WriteString(list.Remark + "\n")
 	}
 	format := "\n%d of %d operations are left, after %s"
 	if t.Ops > t.ops { // with fewer faults, clients get more done

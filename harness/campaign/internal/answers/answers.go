@@ -23,9 +23,12 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// read returns the transcript of a run in the directory of all runs, or nil if it can't be read.
-func read(root, id string) program.Transcript {
-	run, err := store.Open(root, id)
+// Of returns the transcript of a job, or nil if it had no run or no program, or if its run can't be read.
+func Of(root string, r campaign.Result) program.Transcript {
+	if r.Summary == nil || len(r.Scenario.Load.Program) == 0 {
+		return nil
+	}
+	run, err := store.Open(root, r.Summary.Meta.Run)
 	if err != nil {
 		return nil
 	}
@@ -34,14 +37,6 @@ func read(root, id string) program.Transcript {
 		return nil
 	}
 	return program.TranscriptOf(h)
-}
-
-// Of returns the transcript of a job, or nil if it had no run or no program.
-func Of(root string, r campaign.Result) program.Transcript {
-	if r.Summary == nil || len(r.Scenario.Load.Program) == 0 {
-		return nil
-	}
-	return read(root, r.Summary.Meta.Run)
 }
 
 // Complete reports whether a transcript has the steps of a scenario's program, each with a reply.

@@ -14,11 +14,11 @@ type List struct {
 	Scenario *scenarios.Scenario // nil = there is none
 	WhyNone  string
 	Run      campaign.Result // of the scenario; it was the lab's last run
+	Remark   string          // which requests the faults send that the list doesn't show; "" = none
 
-	root   string // of all runs
-	calm   bool   // one client sends it, without faults
-	hidden string // a sentence about the requests that its faults send by themselves, if it needs any
-	seeds  int    // of listSeeds others, how many showed the bug
+	root  string // of all runs
+	calm  bool   // one client sends it, without faults
+	seeds int    // of listSeeds others, how many showed the bug
 }
 
 // Test returns a Go test that shows the bug without Whitewater, or says why there is none.
@@ -41,6 +41,3 @@ func (l *List) Test(title string) (source []byte, whyNot error) {
 	}
 	return gotest.Write(title, l.Scenario, h)
 }
-
-// Remark says which requests the faults send that the list doesn't show; "" = none.
-func (l *List) Remark() string { return l.hidden }

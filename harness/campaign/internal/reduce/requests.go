@@ -116,7 +116,7 @@ func (r *listSearch) search(starts []listing) *List {
 	}
 	list := &List{Scenario: best.scenario(), calm: !best.timed}
 	if best.hidesProbes() {
-		list.hidden = best.describeProbes()
+		list.Remark = best.describeProbes()
 	}
 	for n := range listSeeds {
 		if r.failsWithSeed(best, n+1, true) {
