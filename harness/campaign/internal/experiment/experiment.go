@@ -62,24 +62,23 @@ func (e *Experiment) NextSeed() uint64 {
 	return e.LastSeed
 }
 
-// Fill adds runs to a sample until it has the given number, and returns it.
-func (e *Experiment) Fill(s *Sample, runs int) *Sample {
-	return e.FillUntil(s, runs, func() bool { return false })
+// Fill adds runs to a sample until it has the given number.
+func (e *Experiment) Fill(s *Sample, runs int) {
+	e.FillUntil(s, runs, func() bool { return false })
 }
 
 // FillUntil is like Fill, but stops as soon as the sample is enough.
-func (e *Experiment) FillUntil(s *Sample, runs int, enough func() bool) *Sample {
+func (e *Experiment) FillUntil(s *Sample, runs int, enough func() bool) {
 	defer e.Lab.Doubt()() // a scenario without some setting may not start at all
 	wanted := func() bool { return s.Runs < runs && s.Undecided < maxUndecided && !enough() && e.More() }
 	for wanted() {
 		for _, r := range e.Lab.Each(e.jobs(s, runs-s.Runs)...) {
 			s.count(e.judge(s, r))
 			if !wanted() {
-				return s
+				return
 			}
 		}
 	}
-	return s
 }
 
 // jobs returns the next batch of a sample's runs.
