@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,10 +17,7 @@ import (
 // notes says what users of the command may not expect, and how its load differs from that of etcd's benchmark. endpoints is the number of those
 // of an existing cluster, or 0. store is nil without a target file.
 func (b *benchmarkCommand) notes(cmd *cobra.Command, s *scenarios.Scenario, store *target.Store, endpoints int) []string {
-	members := endpoints
-	if members == 0 {
-		members = s.Target.Nodes
-	}
+	members := cmp.Or(endpoints, s.Target.Nodes)
 	all := []string{b.noteOnKeys(cmd, &s.Load, endpoints > 0), b.noteOnRanges(&s.Load, endpoints > 0), noteOnMembers(&s.Load, members)}
 	etcdClient := !runner.HasClientProgram(s) && (store == nil || store.API != "")
 	if differences := b.differences(&s.Load, etcdClient); len(differences) > 0 {
@@ -62,10 +60,7 @@ func (b *benchmarkCommand) noteOnRanges(l *scenarios.Load, existing bool) string
 
 // noteOnMembers says if the members got unequal loads. A connection of etcd's client takes turns among all of them, and one of ours doesn't.
 func noteOnMembers(l *scenarios.Load, members int) string {
-	conns := l.Conns
-	if conns == 0 {
-		conns = l.Clients.For(members)
-	}
+	conns := cmp.Or(l.Conns, l.Clients.For(members))
 	const nearlyEven = 10 // connections for each member
 	if l.TargetLeader || conns%members == 0 || conns >= nearlyEven*members {
 		return ""

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -214,10 +215,7 @@ func (a *app) browse(o *outputs, path string) {
 	if !*o.open || path == "" {
 		return
 	}
-	opener := map[string]string{"darwin": "open", "windows": "explorer"}[runtime.GOOS]
-	if opener == "" {
-		opener = "xdg-open"
-	}
+	opener := cmp.Or(map[string]string{"darwin": "open", "windows": "explorer"}[runtime.GOOS], "xdg-open")
 	if err := exec.Command(opener, path).Start(); err != nil {
 		fmt.Fprintf(a.err, "whitewater: --open: %v\n", err)
 	}

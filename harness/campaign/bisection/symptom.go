@@ -1,6 +1,7 @@
 package bisection
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -64,9 +65,7 @@ func claimed(s *reports.Summary) (bisect.Outcome, string) {
 		case claims.Missed:
 			return bisect.Present, text
 		case claims.Met:
-			if reason == "" {
-				reason = text
-			}
+			reason = cmp.Or(reason, text)
 		default:
 			outcome, reason = bisect.Unknown, c.Expr+": "+c.Why
 		}

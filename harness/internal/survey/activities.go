@@ -2,6 +2,7 @@
 package survey
 
 import (
+	"cmp"
 	"encoding/json"
 	"path"
 	"slices"
@@ -104,10 +105,7 @@ func (a *Activities) add(op writelog.Op) {
 	if !a.ready || !naming {
 		return
 	}
-	name := op.Path
-	if op.To != "" { // a trap looks at the new name
-		name = op.To
-	}
+	name := cmp.Or(op.To, op.Path) // a trap looks at the new name
 	pattern, plain := patternOf(path.Base(name))
 	begun := FileActivity{File: nemesis.AtNaming + pattern, Node: op.Node, At: op.At, Operations: 1, last: op.At}
 	if op.Kind == writelog.Create { // otherwise, a file with that name may be written all the time

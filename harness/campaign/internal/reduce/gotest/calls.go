@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -56,10 +57,7 @@ func (a arguments) String() string { return strings.Join(a, ", ") }
 
 // span returns the arguments for a key or a range. etcd accepts no empty key.
 func span(key, end string) arguments {
-	if key == "" {
-		key = "\x00"
-	}
-	a := arguments{strconv.Quote(key)}
+	a := arguments{strconv.Quote(cmp.Or(key, "\x00"))}
 	a.option(end != "", "Range(%q)", end)
 	return a
 }
