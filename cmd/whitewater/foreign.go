@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history/exchange"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -271,11 +272,7 @@ func (f *foreignFlags) given() (flags []string) {
 // notes says what of another tool's history could not be taken over, a few lines of it.
 func (a *app) notes(notes []string) {
 	const most = 10
-	for i, note := range notes {
-		if i == most {
-			fmt.Fprintf(a.err, "whitewater: … and %d more notes\n", len(notes)-most)
-			return
-		}
+	for _, note := range spelling.FirstFew(notes, most, "… and %d more notes") {
 		fmt.Fprintln(a.err, "whitewater:", escape.Terminal(note))
 	}
 }

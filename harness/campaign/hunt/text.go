@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -107,11 +108,8 @@ func (h *Hunt) facts(f *Finding, all bool) [][]string {
 // steps returns the requests and the faults of a finding, once they are few.
 func (f *Finding) steps() (rows [][]string) {
 	list := func(label string, lines []string) {
-		for _, line := range lines[:min(len(lines), stepsShown)] {
+		for _, line := range spelling.FirstFew(lines, stepsShown, "… and %d more") {
 			rows, label = append(rows, []string{label, summary.Clip(line, 200)}), ""
-		}
-		if more := len(lines) - stepsShown; more > 0 {
-			rows = append(rows, []string{"", fmt.Sprintf("… and %d more", more)})
 		}
 	}
 	s, err := f.Parse()
