@@ -77,18 +77,13 @@ type damage struct {
 // reading is what was read of one run, and the state of its folder then.
 type reading struct {
 	manifest, verdict stamp
-	details           details
+	document          summary.Document // what verdict.json has beyond the store's entry
+	bytes             int64            // the folder's size
 }
 
 type stamp struct {
 	at   time.Time
 	size int64
-}
-
-// details are what verdict.json has beyond the store's entry, and the folder's size.
-type details struct {
-	document summary.Document
-	bytes    int64
 }
 
 func newCatalog(root string) *catalog {
@@ -107,7 +102,7 @@ func (c *catalog) list() ([]Run, error) {
 	for _, e := range entries {
 		got := c.details(e)
 		kept[e.Path] = got
-		runs = append(runs, newRun(e, got.details))
+		runs = append(runs, newRun(e, got))
 	}
 	c.read = kept // runs that were pruned are forgotten
 	return runs, nil
@@ -131,7 +126,7 @@ func (c *catalog) find(path string) (Run, bool) {
 	defer c.mu.Unlock()
 	got := c.details(e)
 	c.read[path] = got
-	return newRun(e, got.details), true
+	return newRun(e, got), true
 }
 
 func (c *catalog) details(e store.Entry) reading {
@@ -141,10 +136,10 @@ func (c *catalog) details(e store.Entry) reading {
 		return before
 	}
 	// What is missing or damaged leaves its fields empty: the list is for finding the run, whatever its state.
-	if data, err := os.ReadFile(filepath.Join(e.Path, store.VerdictFile)); err == nil && json.Unmarshal(data, &now.details.document) != nil {
-		now.details.document = summary.Document{}
+	if data, err := os.ReadFile(filepath.Join(e.Path, store.VerdictFile)); err == nil && json.Unmarshal(data, &now.document) != nil {
+		now.document = summary.Document{}
 	}
-	now.details.bytes, _ = store.Size(e.Path)
+	now.bytes, _ = store.Size(e.Path)
 	return now
 }
 
@@ -176,7 +171,7 @@ func stampOf(folder, name string) stamp {
 	return stamp{info.ModTime(), info.Size()}
 }
 
-func newRun(e store.Entry, got details) Run {
+func newRun(e store.Entry, got reading) Run {
 	d := got.document
 	r := Run{
 		Scenario: e.Scenario, ID: e.ID, Path: e.Path, URL: address(e.Scenario, e.ID), Time: e.Time, State: "finished", Verdict: e.Verdict,

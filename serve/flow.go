@@ -149,8 +149,7 @@ func (f *flow) settle(last int) {
 }
 
 func quantile(sorted []time.Duration, q float64) *float64 {
-	v := sorted[min(int(q*float64(len(sorted))), len(sorted)-1)].Seconds()
-	return &v
+	return new(sorted[min(int(q*float64(len(sorted))), len(sorted)-1)].Seconds())
 }
 
 func (f *flow) status(s history.Status) {
@@ -247,8 +246,7 @@ func (f *flow) faultLines() (lines []faultLine) {
 			line.Text += " (" + fault.Target + ")"
 		}
 		if fault.End > 0 {
-			end := fault.End.Seconds()
-			line.End = &end
+			line.End = new(fault.End.Seconds())
 		}
 		lines = append(lines, line)
 	}

@@ -23,12 +23,12 @@ import (
 var assets embed.FS
 
 // pages are the templates, one for each page, each with the frame around it.
-type pages struct{ all map[string]*template.Template }
+type pages map[string]*template.Template
 
 var pageNames = []string{"list", "run", "files", "view", "live", "compare", "problem"}
 
-func parsePages() (*pages, error) {
-	p := &pages{map[string]*template.Template{}}
+func parsePages() (pages, error) {
+	p := pages{}
 	for _, name := range pageNames {
 		t, err := template.New(name).Funcs(html.Texts).Funcs(template.FuncMap{"bytes": bytesText, "count": claims.Thousands, "seconds": secondsText, "utc": utc,
 			"rate": summary.PerSecond, "markdown": markdown}).
@@ -36,7 +36,7 @@ func parsePages() (*pages, error) {
 		if err != nil {
 			return nil, fmt.Errorf("parse page %s: %w", name, err)
 		}
-		p.all[name] = t
+		p[name] = t
 	}
 	return p, nil
 }
@@ -90,7 +90,7 @@ func (s *site) answer(work func(http.ResponseWriter, *http.Request) error) http.
 func (s *site) show(w http.ResponseWriter, status int, name string, f frame) error {
 	f.Program = s.program
 	var out bytes.Buffer
-	if err := s.pages.all[name].ExecuteTemplate(&out, "frame", f); err != nil {
+	if err := s.pages[name].ExecuteTemplate(&out, "frame", f); err != nil {
 		return fmt.Errorf("fill page %s: %w", name, err)
 	}
 	w.Header().Set("Content-Security-Policy", pagePolicy)
@@ -141,4 +141,4 @@ func secondsText(s float64) string {
 	return claims.ShowDuration(time.Duration(s * float64(time.Second)).Round(time.Millisecond))
 }
 
-func utc(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05") }
+func utc(t time.Time) string { return t.UTC().Format(time.DateTime) }

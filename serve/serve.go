@@ -25,7 +25,7 @@ type site struct {
 	root    string
 	program string
 	now     func() time.Time
-	pages   *pages
+	pages   pages
 	catalog *catalog
 
 	mu        sync.Mutex
