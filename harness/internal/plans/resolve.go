@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -53,12 +54,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	plan.choices.NoProbes, plan.choices.LastWrite = s.Faults.NoProbes, lastWriteOf(s)
 	plan.choices.chooseRates(s)
 	plan.choices.Sites, plan.choices.GiveUp = s.Sites, s.Load.GiveUp
-	for i, load := range loads {
-		if i > 0 {
-			plan.Meta.Workload += "+"
-		}
-		plan.Meta.Workload += load.Workload.Name
-	}
+	plan.Meta.Workload = strings.Join(s.Load.Workloads, "+")
 	plan.Meta.Failover = s.Load.Failover
 	plan.countClients()
 	if len(s.Load.Requests) > 0 {
@@ -142,12 +138,8 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 
 // checkMixes returns an error unless each operation of a load's mixes is one of some workload.
 func checkMixes(l scenarios.Load, loads []Load) error {
-	all := workloads.Workload{Params: workloads.Params{Mix: map[string]int{}}}
-	for i, load := range loads {
-		if i > 0 {
-			all.Name += " or "
-		}
-		all.Name += load.Workload.Name
+	all := workloads.Workload{Name: strings.Join(l.Workloads, " or "), Params: workloads.Params{Mix: map[string]int{}}}
+	for _, load := range loads {
 		maps.Copy(all.Params.Mix, load.Workload.Params.Mix)
 	}
 	if len(l.Mixes) > 0 && fit.AnyWorkload(l.Workloads, func(t traits.Workload) bool { return t.Combined }) {
