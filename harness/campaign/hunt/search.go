@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -109,7 +108,7 @@ func (h *Hunt) countCode(run *generate.Run) {
 	counters, _ := os.ReadFile(filepath.Join(run.Dir, simulation.CountersFile)) // missing if no member started
 	run.Blocks = slices.Sorted(slices.Values(h.tally.Reached(counters)))
 	h.tally.Add(run.Blocks)
-	run.Functions = union(h.tally.Rare(run.Blocks, math.MaxInt))
+	run.Functions = union(h.tally.EnteredBy(run.Blocks))
 	if h.opts.Gate == nil {
 		return
 	}

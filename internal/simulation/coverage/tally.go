@@ -97,11 +97,11 @@ func (t *Tally) Entered() map[string]int {
 	return runs
 }
 
-// Rare returns the functions that a run has entered, and at most so many runs have. Their names are those of the program's symbols.
-func (t *Tally) Rare(reached []int, runs int) (names []string) {
+// EnteredBy returns the functions that a run has entered. Their names are those of the program's symbols.
+func (t *Tally) EnteredBy(reached []int) (names []string) {
 	entered := map[int]bool{}
 	for _, block := range reached {
-		entered[block] = t.Runs[block] <= runs
+		entered[block] = true
 	}
 	for _, f := range t.functions {
 		if entered[f.first] {
