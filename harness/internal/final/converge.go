@@ -120,22 +120,15 @@ func up(all []history.Status) bool {
 
 // agree reports whether all members answer, and name one leader of one term.
 func agree(all []history.Status) bool {
-	for _, s := range all {
-		if !s.Up || s.Leader == "" || s.Leader != all[0].Leader || s.Term != all[0].Term {
-			return false
-		}
+	differs := func(s history.Status) bool {
+		return !s.Up || s.Leader == "" || s.Leader != all[0].Leader || s.Term != all[0].Term
 	}
-	return len(all) > 0
+	return len(all) > 0 && !slices.ContainsFunc(all, differs)
 }
 
 // level reports whether all members have applied the same log.
 func level(all []history.Status) bool {
-	for _, s := range all {
-		if s.Applied != all[0].Applied || s.Revision != all[0].Revision {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(all, func(s history.Status) bool { return s.Applied != all[0].Applied || s.Revision != all[0].Revision })
 }
 
 // idle reports whether no member has applied anything since the look before, and all have applied the same log. Their revisions
