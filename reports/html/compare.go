@@ -27,7 +27,6 @@ type comparedRow struct {
 	Metric, Verdict, Label, Base, New, Change, Interval, P string
 	Before, After                                          []float64 // hundredths of the strip's width, a dot for each run
 	From, To                                               float64
-	Strip                                                  bool
 }
 
 type side struct {
@@ -83,7 +82,6 @@ func compared(r compare.Row) comparedRow {
 	if row.P = r.ShowTest(); row.P == "" {
 		return row
 	}
-	row.Strip = true
 	all := slices.Concat(r.Base, r.New)
 	low, high := slices.Min(all), slices.Max(all)
 	room := max((high-low)*.06, 1e-12)

@@ -76,15 +76,15 @@ type exampleOp struct {
 	Accused                          bool    // the counterexample's sentence is about it
 }
 
-// link is a file of the run's folder; a page from which none leads there has its name alone.
+// link is a file of the run's folder.
 type link struct{ Name, To string }
 
-// linkTo makes a link from a page that sees the run's folder there.
-func linkTo(folder, name string) link {
+// linkTo returns the address of a run's file for a page that sees the run's folder there, or "" if there is no folder.
+func linkTo(folder, name string) string {
 	if folder == "" {
-		return link{Name: name}
+		return ""
 	}
-	return link{name, (&url.URL{Path: path.Join(filepath.ToSlash(folder), name)}).String()}
+	return (&url.URL{Path: path.Join(filepath.ToSlash(folder), name)}).String()
 }
 
 func newCounterexample(s *summary.Summary, c summary.Counterexample, folder string) counterexample {
@@ -102,7 +102,7 @@ func newCounterexample(s *summary.Summary, c summary.Counterexample, folder stri
 	slices.Sort(files)
 	for _, name := range files {
 		if folder != "" { // without a folder there are no such files
-			out.Links = append(out.Links, link{name, linkTo(folder, c.Folder+"/"+name).To})
+			out.Links = append(out.Links, link{name, linkTo(folder, c.Folder+"/"+name)})
 		}
 	}
 	from, to := plots.Window(c.Ops)

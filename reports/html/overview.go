@@ -28,7 +28,7 @@ func newOverview(s *summary.Summary, folder string) overview {
 	if opinion := summary.Opinion(s); opinion != nil {
 		o.Opinion = summary.SayOpinion(opinion)
 		if opinion.Picture != nil {
-			o.Picture = linkTo(folder, verdict.PorcupinePage).To
+			o.Picture = linkTo(folder, verdict.PorcupinePage)
 		}
 	}
 	if s.Timed() && s.Headline() == nil && s.Timeline == nil { // speed is beside the point of a violation

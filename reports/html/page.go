@@ -65,8 +65,8 @@ type checkRow struct {
 }
 
 type claimRow struct {
-	Expr, Result, Value, Interval, Phase, N, Note, Where string
-	Bar                                                  *bar
+	Expr, Result, Value, Interval, N, Note, Where string
+	Bar                                           *bar
 }
 
 // bar shows an interval against its limit, in hundredths of its width.
@@ -137,7 +137,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	for _, f := range s.Files {
 		row := fileRow{Path: f.Path, Size: claims.ShowBytes(float64(f.Bytes)), SHA256: f.SHA256}
 		if linked(f.Path) {
-			row.To = linkTo(folder, f.Path).To
+			row.To = linkTo(folder, f.Path)
 		}
 		p.Files = append(p.Files, row)
 	}
@@ -245,7 +245,7 @@ func consistency(level, name string) string {
 func count(n int) string { return claims.Thousands(int64(n)) }
 
 func claim(c claims.Judged) claimRow {
-	row := claimRow{Expr: c.Expr, Result: c.Verdict.String(), Value: c.ShowValue(), Interval: c.Interval(), Phase: c.Phase, N: claims.Thousands(c.N),
+	row := claimRow{Expr: c.Expr, Result: c.Verdict.String(), Value: c.ShowValue(), Interval: c.Interval(), N: claims.Thousands(c.N),
 		Note: strings.Trim(c.Why+"; "+c.Advice(), "; "), Bar: claimBar(c)}
 	if c.N == 0 {
 		row.N = ""
