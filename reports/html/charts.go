@@ -3,7 +3,6 @@ package html
 import (
 	"math"
 	"strconv"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -119,8 +118,7 @@ func (c *charts) curves(r *latency.Recording) {
 				line := make([]*float64, len(c.Axis))
 				for i, x := range c.Axis {
 					if x <= float64(h.Count()) {
-						v := round(h.Quantile(1-1/x).Seconds() * 1000)
-						line[i] = &v
+						line[i] = new(round(h.Quantile(1-1/x).Seconds() * 1000))
 					}
 				}
 				set[f.String()+" "+phase] = line
@@ -150,7 +148,7 @@ func heat(r *latency.Recording, f latency.Face, step int) []string {
 	}
 	for i := range out {
 		if rows[i] != nil {
-			out[i] = strings.Join([]string{strconv.Itoa(base[i]), string(rows[i])}, ":")
+			out[i] = strconv.Itoa(base[i]) + ":" + string(rows[i])
 		}
 	}
 	return out

@@ -29,7 +29,7 @@ type chartKey struct {
 }
 
 func newChartKey(names []string) chartKey {
-	return chartKey{names[:min(len(names), maxSeries)], len(names)}
+	return chartKey{first(names, maxSeries), len(names)}
 }
 
 func seriesClass(n int) string { return fmt.Sprintf("series series%d", n) }

@@ -126,14 +126,8 @@ func newPage(s *summary.Summary, folder string) *page {
 	p.Members, p.UsageCharts = memberRows(s), usageCharts(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
 	p.Aria, p.Marked = aria(s), violationTime(s) != nil
-	for _, v := range s.Reproduce.Versions {
-		if v.Value != "" { // it was not recorded
-			p.Versions = append(p.Versions, v)
-		}
-	}
-	for _, svg := range []string{plots.Rate(s), plots.Quantiles(s)} {
-		p.Static = append(p.Static, template.HTML(svg)) // made here; recorded text in it is escaped
-	}
+	p.Versions = slices.DeleteFunc(slices.Clone(s.Reproduce.Versions), func(v summary.Pair) bool { return v.Value == "" }) // it was not recorded
+	p.Static = []template.HTML{template.HTML(plots.Rate(s)), template.HTML(plots.Quantiles(s))}                            // made here; recorded text in them is escaped
 	for _, f := range s.Files {
 		row := fileRow{Path: f.Path, Size: claims.ShowBytes(float64(f.Bytes)), SHA256: f.SHA256}
 		if linked(f.Path) {
@@ -294,7 +288,7 @@ type electionRow struct {
 const electionsShown = 100
 
 func electionRows(s *summary.Summary) (rows []electionRow) {
-	for _, e := range s.Elections[:min(len(s.Elections), electionsShown)] {
+	for _, e := range first(s.Elections, electionsShown) {
 		row := electionRow{Term: e.Term, Candidate: string(e.Candidate), At: s.Moment(e.At)}
 		var votes []string
 		for _, v := range e.Votes {

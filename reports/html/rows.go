@@ -48,7 +48,7 @@ type percentileRow struct {
 }
 
 // shownQuantiles are the columns of the table. One that rests on less than an operation is left empty.
-var shownQuantiles = []float64{.5, .9, .99, .999, .9999}
+var shownQuantiles = []float64{.5, .9, .99, .999, .9999, 1}
 
 func percentileRows(s *summary.Summary) (rows []percentileRow) {
 	for _, op := range s.Latency.Ops {
@@ -62,7 +62,6 @@ func percentileRows(s *summary.Summary) (rows []percentileRow) {
 				for _, q := range shownQuantiles {
 					row.Values = append(row.Values, claims.ShowQuantile(h, q))
 				}
-				row.Values = append(row.Values, claims.ShowQuantile(h, 1))
 				rows = append(rows, row)
 			}
 		}
