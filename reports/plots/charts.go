@@ -35,6 +35,9 @@ func Rate(s *summary.Summary) string {
 
 // Offered is what was due in each second of the load; NaN in a closed loop, which offers nothing.
 func Offered(r *latency.Recording) []float64 {
+	if !r.Open {
+		return slices.Repeat([]float64{math.NaN()}, len(r.Ended))
+	}
 	due := make([]float64, len(r.Ended))
 	for i := range r.Slices {
 		if r.Slices[i].Second < len(due) {
@@ -43,11 +46,6 @@ func Offered(r *latency.Recording) []float64 {
 	}
 	for i, n := range r.Unsent {
 		due[i] += float64(n)
-	}
-	if !r.Open {
-		for i := range due {
-			due[i] = math.NaN()
-		}
 	}
 	return due
 }

@@ -4,6 +4,7 @@ package plots
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -152,8 +153,7 @@ func (c *canvas) line(values []float64, colour, dash string) {
 // legend names the lines, at the right above the plot.
 func (c *canvas) legend(entries ...[3]string) {
 	x := float64(width - right)
-	for i := len(entries) - 1; i >= 0; i-- {
-		e := entries[i]
+	for _, e := range slices.Backward(entries) {
 		x -= 7*float64(len([]rune(e[0]))) + 6
 		fmt.Fprintf(c, `<text x="%.1f" y="18" fill="%s">%s</text><path d="M%.1f 14h18" stroke="%s" stroke-width="2" stroke-dasharray="%s"/>`, x, ink, e[0], x-24, e[1], e[2])
 		x -= 38
