@@ -86,9 +86,8 @@ func (l *Live) add(op *history.Op) {
 	if l.times[name] == nil {
 		l.times[name] = &[2]*latency.Histogram{latency.NewHistogram(), latency.NewHistogram()}
 	}
-	for face, from := range map[latency.Face]time.Duration{latency.Due: op.Due, latency.Send: op.Call} {
-		l.times[name][face].RecordOutcome(op.Return-from, op.Result.Outcome)
-	}
+	l.times[name][latency.Due].RecordOutcome(op.Return-op.Due, op.Result.Outcome)
+	l.times[name][latency.Send].RecordOutcome(op.Return-op.Call, op.Result.Outcome)
 }
 
 // slip is how late the generator sent what its client was free to send, as in the report. The first operation of a
