@@ -40,11 +40,8 @@ func workLines(s *summary.Summary) (text string) {
 				values += fmt.Sprintf(" %.4f %s", value, benchUnit(kind.Kind, kind.Name))
 			}
 		}
-		if role == work.All {
-			role = "all"
-		}
 		if values != "" {
-			text += fmt.Sprintf("BenchmarkWork/%s/members=%s %d%s\n", runName(s), role, s.Work.Operations, values)
+			text += fmt.Sprintf("BenchmarkWork/%s/members=%s %d%s\n", runName(s), cmp.Or(string(role), "all"), s.Work.Operations, values)
 		}
 	}
 	return text
