@@ -113,11 +113,8 @@ func makeWritable(dir string) error {
 		return err
 	}
 	probe := filepath.Join(dir, ".writable")
-	if err := os.WriteFile(probe, make([]byte, 4096), 0o600); err != nil {
-		os.Remove(probe)
-		return err
-	}
-	return os.Remove(probe)
+	err := os.WriteFile(probe, make([]byte, 4096), 0o600)
+	return cmp.Or(err, os.Remove(probe))
 }
 
 // Send copies a file or folder of the run to the machines of all members.

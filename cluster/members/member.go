@@ -294,8 +294,7 @@ func (m *Member) close(ctx context.Context, allFiles bool) error {
 
 // Environment makes an error for a problem of the machine, with hints for the usual reasons.
 func Environment(doing string, err error) error {
-	var already *cluster.EnvironmentError
-	if errors.As(err, &already) {
+	if _, already := errors.AsType[*cluster.EnvironmentError](err); already {
 		return err
 	}
 	e := &cluster.EnvironmentError{Doing: doing, Err: err}
