@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -130,13 +131,9 @@ func git(ctx context.Context, dir string, env []string, args ...string) (string,
 }
 
 // withoutRepository removes the variables with which Git tells a hook about its repository. They would lead each command to that one.
-func withoutRepository(env []string) (rest []string) {
-	for _, variable := range env {
-		switch name, _, _ := strings.Cut(variable, "="); name {
-		case "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX":
-		default:
-			rest = append(rest, variable)
-		}
-	}
-	return rest
+func withoutRepository(env []string) []string {
+	return slices.DeleteFunc(env, func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX"}, name)
+	})
 }
