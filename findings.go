@@ -22,9 +22,6 @@ func (c Config) finding() *scenarios.Scenario {
 	return s
 }
 
-// namesDirectory reports whether the configuration's scenario is a directory of findings.
-func (c Config) namesDirectory() bool { return runner.IsFindingDirectory(c.Scenario) }
-
 // testDirectory runs each finding of a directory as a subtest. It returns the summary of the first one that fails, or else of the last one.
 func (c Config) testDirectory(t *testing.T) (result *reports.Summary) {
 	t.Helper()

@@ -70,7 +70,7 @@ const (
 // its first fault needs. It always ends early enough for -timeout. The summary has all results.
 func Test(t *testing.T, c Config) *reports.Summary {
 	t.Helper()
-	if c.namesDirectory() {
+	if runner.IsFindingDirectory(c.Scenario) {
 		return c.testDirectory(t)
 	}
 	if finding := c.finding(); finding != nil {
