@@ -94,8 +94,7 @@ func (p *Project) Provide(ctx context.Context, say func(step string)) error {
 // imageName returns the name of a service's image. One that is built gets another name than in the user's project, where the next
 // "docker compose up" would otherwise replace the running containers.
 func (p *Project) imageName(service string) string {
-	builder := p.config.builderOf(service)
-	if builder == "" {
+	if p.config.builderOf(service) == "" {
 		return p.config.Services[service].Image
 	}
 	return fmt.Sprintf("whitewater-build:%.8x", sha256.Sum256([]byte(p.config.imageSource(service))))
