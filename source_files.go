@@ -97,6 +97,7 @@ import "embed"
 //go:embed internal/machine/links/*[^t].go
 //go:embed internal/machine/netns/*[^t].go
 //go:embed internal/machine/packets/*[^t].go
+//go:embed internal/machine/parallel/*[^t].go
 //go:embed internal/machine/platform/*[^t].go
 //go:embed internal/machine/ports/*[^t].go
 //go:embed internal/machine/probes/*[^t].go

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
@@ -273,18 +275,7 @@ func (f *Fault) ImpossibleOn(c *cluster.Cluster) error {
 
 // each calls do for all nodes at the same time and joins the errors.
 func each(nodes []history.NodeID, do func(history.NodeID) error) error {
-	return errors.Join(askEach(nodes, do)...)
-}
-
-// askEach calls ask for all values at the same time, and returns the answers in their order.
-func askEach[T, A any](all []T, ask func(T) A) []A {
-	answers := make([]A, len(all))
-	var wg sync.WaitGroup
-	for i, value := range all {
-		wg.Go(func() { answers[i] = ask(value) })
-	}
-	wg.Wait()
-	return answers
+	return parallel.Try(nodes, do)
 }
 
 // others returns those of all nodes that aren't among some.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
@@ -59,7 +61,7 @@ var packets = Fault{
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		hit.Count.Store(disturbed(c, hit))
 		set := func(d cluster.Disturbance) error { // at the same time: in a cluster of machines, each change may take seconds
-			errs := askEach(packetLinks(hit), func(l link) error { return c.Packets.Disturb(l.from, l.to, d) })
+			errs := parallel.Map(packetLinks(hit), func(l link) error { return c.Packets.Disturb(l.from, l.to, d) })
 			return errors.Join(slices.CompactFunc(errs, alike)...)
 		}
 		return func(context.Context) error { return set(cluster.Disturbance{}) }, set(disturbanceOf(hit.Shape))

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
@@ -133,7 +135,7 @@ func leavers(hit Hit) []history.NodeID {
 // proposeAll asks one member for all removals concurrently, notes its answers, and returns how many it has accepted.
 func proposeAll(ctx context.Context, proposer cluster.Proposer, hit Hit, addressee history.NodeID) (accepted int) {
 	nodes := leavers(hit)
-	answers := askEach(nodes, func(n history.NodeID) error { return proposer.ProposeRemoval(ctx, addressee, n) })
+	answers := parallel.Map(nodes, func(n history.NodeID) error { return proposer.ProposeRemoval(ctx, addressee, n) })
 	for i, n := range nodes {
 		if answers[i] != nil {
 			hit.say("%s didn't accept the removal of %s at once: %v", addressee, n, answers[i])

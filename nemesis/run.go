@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
@@ -494,7 +496,7 @@ func findLeader(ctx context.Context, c *cluster.Cluster) (leader history.NodeID,
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	statuses := askEach(c.Nodes, func(n history.NodeID) history.Status { return c.Status(ctx, n) })
+	statuses := parallel.Map(c.Nodes, func(n history.NodeID) history.Status { return c.Status(ctx, n) })
 	followers := map[history.NodeID]int{} // without terms, they tell a new leader from one that is cut off
 	for _, s := range statuses {
 		if s.Up && s.Leader != "" {

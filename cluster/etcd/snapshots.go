@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -18,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -113,12 +113,8 @@ func (x snapshots) replaceAll(ctx context.Context, file string) error {
 
 // each does something for all members at once, because the store is down until the last one is done.
 func (x snapshots) each(do func(place int, n *node) error) error {
-	var working sync.WaitGroup
 	errs := make([]error, len(x.s.order))
-	for i, id := range x.s.order {
-		working.Go(func() { errs[i] = do(i, x.s.nodes[id]) })
-	}
-	working.Wait()
+	parallel.Do(x.s.order, func(i int, id history.NodeID) { errs[i] = do(i, x.s.nodes[id]) })
 	return errors.Join(errs...)
 }
 

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -17,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -130,15 +130,11 @@ func (u upkeep) register(ctx context.Context, id history.NodeID, url string, lea
 func (u upkeep) awaitListed(ctx context.Context, member uint64, by []history.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, askPatience)
 	defer cancel()
-	var asking sync.WaitGroup
-	for _, id := range by {
-		asking.Go(func() {
-			for u.lacks(ctx, id, member) {
-				_ = sleep.For(ctx, askAgain/10) // once ctx has ended, there is no answer
-			}
-		})
-	}
-	asking.Wait()
+	parallel.Do(by, func(_ int, id history.NodeID) {
+		for u.lacks(ctx, id, member) {
+			_ = sleep.For(ctx, askAgain/10) // once ctx has ended, there is no answer
+		}
+	})
 }
 
 // lacks reports whether a member answers, within a second, with a list of members that doesn't have the given one.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
@@ -202,15 +203,10 @@ func (m *Machine) Close() error {
 		return nil
 	}
 	m.closed = true
-	errs := make([]error, len(m.processes))
-	var ending sync.WaitGroup
-	for i, p := range m.processes {
-		ending.Go(func() {
-			errs[i] = p.Kill(ctx)
-			p.clock.close()
-		})
-	}
-	ending.Wait()
+	errs := parallel.Map(m.processes, func(p *Process) error {
+		defer p.clock.close()
+		return p.Kill(ctx)
+	})
 	if m.forked {
 		_, err := procs.Cleanup(ctx, []procs.Owned{{Kind: procs.Family, What: m.familyEntry()}})
 		errs = append(errs, err)

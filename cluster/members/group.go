@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
 	"github.com/whitewater-kv/whitewater/internal/machine/packets"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 )
 
@@ -222,16 +223,10 @@ func (g *Group) close() error {
 // each calls do for all values at the same time.
 func each[T any](all []T, do func(T) error) error { return errors.Join(askEach(all, do)...) }
 
-// askEach calls ask for all values at the same time, and returns the answers in their order.
+// askEach is parallel.Map, but needs no goroutine for a single value. Most links have one carrier, which faults poll.
 func askEach[T, A any](all []T, ask func(T) A) []A {
 	if len(all) == 1 {
 		return []A{ask(all[0])}
 	}
-	answers := make([]A, len(all))
-	var wg sync.WaitGroup
-	for i, value := range all {
-		wg.Go(func() { answers[i] = ask(value) })
-	}
-	wg.Wait()
-	return answers
+	return parallel.Map(all, ask)
 }

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -26,15 +26,11 @@ var errNoLeader = errors.New("no leader")
 func (r *system) survey(ctx context.Context) survey {
 	all := r.addresses.all
 	said, errs, leads := make([]cluster.Reply, len(all)), make([]error, len(all)), make([]bool, len(all))
-	var asking sync.WaitGroup
-	for i, other := range all {
-		asking.Go(func() {
-			p := r.probes[other.id]
-			said[i], errs[i] = p.ownStatus(ctx)
-			leads[i] = errs[i] == nil && r.claimsLead(ctx, p, said[i])
-		})
-	}
-	asking.Wait()
+	parallel.Do(all, func(i int, other place) {
+		p := r.probes[other.id]
+		said[i], errs[i] = p.ownStatus(ctx)
+		leads[i] = errs[i] == nil && r.claimsLead(ctx, p, said[i])
+	})
 	s := survey{said: map[history.NodeID]cluster.Reply{}, silent: map[history.NodeID]error{}}
 	for i, other := range all {
 		if errs[i] != nil {

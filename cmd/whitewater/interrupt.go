@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/existing"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -149,11 +150,7 @@ func (i *interrupts) abandon(timeout time.Duration) {
 	defer i.mu.Unlock()
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	var sweeping sync.WaitGroup
-	for _, folder := range i.folders {
-		sweeping.Go(func() { _, _ = sweep(ctx, folder) }) // what is left, whitewater cleanup ends
-	}
-	sweeping.Wait()
+	parallel.Do(i.folders, func(_ int, folder string) { _, _ = sweep(ctx, folder) }) // what is left, whitewater cleanup ends
 	if i.loan != nil {
 		_ = i.loan.Repay(ctx) // it says what is left
 	}

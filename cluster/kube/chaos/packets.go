@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // gatherFor is how long a change of a link waits for others. Chaos Mesh needs seconds for each resource, but one can disturb many links.
@@ -118,15 +119,11 @@ func (p *Packets) set(want map[link]cluster.Disturbance) error {
 		}
 	}
 	started, errs := make([]running, len(missing)), make([]error, len(missing))
-	var wg sync.WaitGroup
-	for i, c := range missing {
-		wg.Go(func() {
-			f := p.Mesh.network(c)
-			name, err := p.Mesh.start(ctx, f)
-			started[i], errs[i] = running{f, name}, err
-		})
-	}
-	wg.Wait()
+	parallel.Do(missing, func(i int, c cut) {
+		f := p.Mesh.network(c)
+		name, err := p.Mesh.start(ctx, f)
+		started[i], errs[i] = running{f, name}, err
+	})
 	for i, c := range missing {
 		if errs[i] == nil {
 			p.active[c.String()] = started[i]
@@ -147,13 +144,7 @@ func (p *Packets) end(ctx context.Context, wanted map[string]bool) error {
 			delete(p.active, key)
 		}
 	}
-	errs := make([]error, len(stale))
-	var wg sync.WaitGroup
-	for i, r := range stale {
-		wg.Go(func() { errs[i] = p.Mesh.end(ctx, r.fault, r.name, healTimeout) })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return parallel.Try(stale, func(r running) error { return p.Mesh.end(ctx, r.fault, r.name, healTimeout) })
 }
 
 // cut is a set of links that one resource can disturb: those from each member of one group to each of another.

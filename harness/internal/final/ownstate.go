@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
@@ -37,20 +38,14 @@ func (f *reading) readOwnStates(ctx context.Context) {
 	}
 	ctx, cancel := f.whileAnswered(ctx, f.AfterLoad(replicaTimeout))
 	defer cancel()
-	replicas := make([]replicaReader, len(f.Cluster.Nodes))
-	var pending sync.WaitGroup
-	for i, node := range f.Cluster.Nodes {
-		r := &replicas[i]
-		r.reading, r.node = f, node
-		pending.Go(func() {
-			if err := r.readAll(ctx, keys); err != nil {
-				r.problem = err.Error()
-			}
-		})
-	}
-	pending.Wait()
-	for i := range replicas {
-		r := &replicas[i]
+	replicas := parallel.Map(f.Cluster.Nodes, func(node history.NodeID) *replicaReader {
+		r := &replicaReader{reading: f, node: node}
+		if err := r.readAll(ctx, keys); err != nil {
+			r.problem = err.Error()
+		}
+		return r
+	})
+	for _, r := range replicas {
 		f.Rec.AddCoverage(history.Coverage{Check: "durable", Name: "replica-keys", Node: r.node, Needed: len(keys), Got: r.read,
 			Optional: f.Cluster.Lossy && f.Plan.Meta.Judge != "linearizable",
 			Gap:      fmt.Sprintf("only %d of %d keys were read from the replica of %s (%s)", r.read, len(keys), r.node, cmp.Or(r.problem, "interrupted"))})

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 const (
@@ -85,16 +86,12 @@ func (f *reading) dialFinal(ctx context.Context, node history.NodeID, keys []str
 func (f *reading) finalReadsAt(ctx context.Context, node history.NodeID, client cluster.Client, keys []string) {
 	readers, end := f.readersAt(ctx, node, client, len(keys))
 	defer end()
-	var pending sync.WaitGroup
-	for i, w := range readers {
-		pending.Go(func() {
-			for k := i; k < len(keys) && ctx.Err() == nil; k += len(readers) {
-				op := w.finalRead(ctx, history.Request{Kind: history.Get, Key: keys[k]})
-				f.remember(keys[k], &op.Result)
-			}
-		})
-	}
-	pending.Wait()
+	parallel.Do(readers, func(i int, w *reader) {
+		for k := i; k < len(keys) && ctx.Err() == nil; k += len(readers) {
+			op := w.finalRead(ctx, history.Request{Kind: history.Get, Key: keys[k]})
+			f.remember(keys[k], &op.Result)
+		}
+	})
 }
 
 // keysPerProgram is how many final reads make another process of a client program worth starting.

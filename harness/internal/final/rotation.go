@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -131,20 +132,16 @@ func (r *rotation) awaitLeader(ctx context.Context, except history.NodeID) (lead
 	const perElection = 4
 	ctx, cancel := context.WithTimeout(ctx, electionPatience*r.Tempo())
 	defer cancel()
-	var asking sync.WaitGroup
 	var first sync.Once
-	for _, node := range r.Cluster.Nodes {
-		asking.Go(func() {
-			for node != except && ctx.Err() == nil {
-				if r.leads(ctx, node) {
-					first.Do(func() { leader = node })
-					cancel()
-				}
-				_ = sleep.For(ctx, r.ElectionTimeout()/perElection)
+	parallel.Do(r.Cluster.Nodes, func(_ int, node history.NodeID) {
+		for node != except && ctx.Err() == nil {
+			if r.leads(ctx, node) {
+				first.Do(func() { leader = node })
+				cancel()
 			}
-		})
-	}
-	asking.Wait()
+			_ = sleep.For(ctx, r.ElectionTimeout()/perElection)
+		}
+	})
 	return leader
 }
 

@@ -3,12 +3,12 @@ package final
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // timeToCatchUp returns how long the final reads wait for old values to go away.
@@ -38,27 +38,20 @@ func (f *reading) staleFinalReads(ctx context.Context, clients []cluster.Client,
 			teams[i] = append(teams[i], w)
 		}
 	}
-	var pending sync.WaitGroup
-	for i, readers := range teams {
-		pending.Go(func() {
-			for k := i; k < len(keys) && ctx.Err() == nil; k += len(teams) {
-				f.readSettled(ctx, readers, keys[k], until)
-			}
-		})
-	}
-	pending.Wait()
+	parallel.Do(teams, func(i int, readers []*reader) {
+		for k := i; k < len(keys) && ctx.Err() == nil; k += len(teams) {
+			f.readSettled(ctx, readers, keys[k], until)
+		}
+	})
 	if f.Written.TooMany.Load() { // only ranges show these keys, and nothing says when they have settled
 		_ = f.Until(ctx, until)
 	}
-	for n, client := range clients {
+	parallel.Do(clients, func(n int, client cluster.Client) {
 		if client != nil {
-			pending.Go(func() {
-				defer client.Close()
-				revisions[n] = f.finalRanges(ctx, f.Cluster.Nodes[n], client)
-			})
+			defer client.Close()
+			revisions[n] = f.finalRanges(ctx, f.Cluster.Nodes[n], client)
 		}
-	}
-	pending.Wait()
+	})
 }
 
 // readSettled reads a key through all readers. Each records one operation, which lasts until the last attempt and has its answer.
@@ -70,11 +63,7 @@ func (f *reading) readSettled(ctx context.Context, readers []*reader, key string
 	results := make([]history.Result, len(readers))
 	for attempt := 0; ; attempt++ {
 		late := f.Rec.Now() >= until
-		var pending sync.WaitGroup
-		for i, w := range readers {
-			pending.Go(func() { results[i] = f.Ask(ctx, w.Client, req, timeoutOf(f.Run, attempt)) })
-		}
-		pending.Wait()
+		parallel.Do(readers, func(i int, w *reader) { results[i] = f.Ask(ctx, w.Client, req, timeoutOf(f.Run, attempt)) })
 		if late || f.settled(key, results) || f.Until(ctx, f.Rec.Now()+live.StatusEvery) != nil {
 			break
 		}

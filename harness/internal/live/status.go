@@ -3,10 +3,10 @@ package live
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // The times of the requests for statuses.
@@ -17,32 +17,28 @@ const (
 
 // PollStatuses asks every member about itself, over and over, until ctx ends.
 func (r *Run) PollStatuses(ctx context.Context) {
-	var polling sync.WaitGroup
-	for _, node := range r.Cluster.Nodes {
-		polling.Go(func() {
-			var meter usageMeter
-			var late time.Duration
-			for {
-				used := meter.due(ctx, r, node)
-				status := r.Status(ctx, node)
-				status.Usage = used
-				if late >= history.NotablyLate {
-					status.Late = late
-				}
-				if status.Up || r.Lease.Shortage() == "" { // otherwise, the request may never have left
-					r.Rec.AddStatus(status)
-					r.Polls.add(&status, len(r.Cluster.Nodes))
-					r.Reigns.SeeStatus(&status)
-				}
-				next := r.Rec.Now() + r.PollPeriod(r.statusPeriod())
-				if r.Until(ctx, next) != nil {
-					return
-				}
-				late = r.Rec.Now() - next
+	parallel.Do(r.Cluster.Nodes, func(_ int, node history.NodeID) {
+		var meter usageMeter
+		var late time.Duration
+		for {
+			used := meter.due(ctx, r, node)
+			status := r.Status(ctx, node)
+			status.Usage = used
+			if late >= history.NotablyLate {
+				status.Late = late
 			}
-		})
-	}
-	polling.Wait()
+			if status.Up || r.Lease.Shortage() == "" { // otherwise, the request may never have left
+				r.Rec.AddStatus(status)
+				r.Polls.add(&status, len(r.Cluster.Nodes))
+				r.Reigns.SeeStatus(&status)
+			}
+			next := r.Rec.Now() + r.PollPeriod(r.statusPeriod())
+			if r.Until(ctx, next) != nil {
+				return
+			}
+			late = r.Rec.Now() - next
+		}
+	})
 }
 
 // statusPeriod returns the time between two requests for a member's status. A storm aims at the leader, so it must know a new one soon.
@@ -71,13 +67,7 @@ func (r *Run) Status(ctx context.Context, node history.NodeID) history.Status {
 
 // Statuses asks all members about themselves at once.
 func (r *Run) Statuses(ctx context.Context) []history.Status {
-	statuses := make([]history.Status, len(r.Cluster.Nodes))
-	var asking sync.WaitGroup
-	for i, node := range r.Cluster.Nodes {
-		asking.Go(func() { statuses[i] = r.Status(ctx, node) })
-	}
-	asking.Wait()
-	return statuses
+	return parallel.Map(r.Cluster.Nodes, func(node history.NodeID) history.Status { return r.Status(ctx, node) })
 }
 
 // lostAfter is for how long no member of a borrowed cluster may accept a connection before the run gives it up.

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -17,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -48,19 +48,16 @@ func (g *generators) Open(ctx, _ context.Context) error {
 	case g.Choices.GiveUp > 0:
 		return plans.ErrNoGivingUp
 	}
-	errs := make([]error, g.Choices.Generators)
-	var starting sync.WaitGroup
-	for i := range errs {
-		r := &remote{number: i + 1, here: g.Cluster.Post == nil, received: g.Rec.Receive(), changed: make(chan struct{}, 1)}
-		g.all = append(g.all, r)
-		starting.Go(func() {
-			if err := r.start(ctx, g.Cluster, g.Folder); err != nil {
-				errs[i] = fmt.Errorf("start load generator %d: %w", r.number, err)
-			}
-		})
+	for i := range g.Choices.Generators {
+		g.all = append(g.all, &remote{number: i + 1, here: g.Cluster.Post == nil, received: g.Rec.Receive(), changed: make(chan struct{}, 1)})
 	}
-	starting.Wait()
-	if err := errors.Join(errs...); err != nil {
+	err := parallel.Try(g.all, func(r *remote) error {
+		if err := r.start(ctx, g.Cluster, g.Folder); err != nil {
+			return fmt.Errorf("start load generator %d: %w", r.number, err)
+		}
+		return nil
+	})
+	if err != nil {
 		return err
 	}
 	if err := g.aim(ctx); err != nil {
@@ -111,24 +108,18 @@ func (g *generators) assign(ctx context.Context) error {
 	plan, c := &g.Plan, g.Cluster
 	ctx, cancel := context.WithTimeoutCause(ctx, prepareTimeout+silentAfter, fmt.Errorf("no response for %v", prepareTimeout+silentAfter))
 	defer cancel()
-	errs := make([]error, len(g.all))
-	var preparing sync.WaitGroup
-	for i, r := range g.all {
-		t := task{Part: i, Parts: len(g.all), Driver: c.Driver, Nodes: g.targets, Ways: r.ways, Loads: plan.Loads, Failover: plan.Meta.Failover,
+	return parallel.Try(g.all, func(r *remote) (err error) {
+		t := task{Part: r.number - 1, Parts: len(g.all), Driver: c.Driver, Nodes: g.targets, Ways: r.ways, Loads: plan.Loads, Failover: plan.Meta.Failover,
 			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: g.View, Limited: g.Budget.LimitsSpace()}
-		preparing.Go(func() {
-			epoch, err := r.epoch(ctx, g.Rec)
-			if err == nil {
-				t.Epoch = epoch
-				_, err = r.tell(ctx, order{Prepare: dialog.Encode(t)})
-			}
-			if err != nil {
-				errs[i] = fmt.Errorf("load generator %d: %w", r.number, err)
-			}
-		})
-	}
-	preparing.Wait()
-	return errors.Join(errs...)
+		t.Epoch, err = r.epoch(ctx, g.Rec)
+		if err == nil {
+			_, err = r.tell(ctx, order{Prepare: dialog.Encode(t)})
+		}
+		if err != nil {
+			return fmt.Errorf("load generator %d: %w", r.number, err)
+		}
+		return nil
+	})
 }
 
 // tell asks a generator. An error that it answers is returned, too.
@@ -148,25 +139,21 @@ func (r *remote) tell(ctx context.Context, o order) (n news, err error) {
 
 // Send has the generators send the load, and returns when they have ended. When ctx ends, so does the load.
 func (g *generators) Send(ctx context.Context) {
-	var working sync.WaitGroup
-	for _, r := range g.all {
-		working.Go(func() {
-			err := g.follow(ctx, r)
-			if err == nil {
-				r.received.End("")
-				return
-			}
-			_ = r.Close() // it may still be there, and only unreachable
-			r.received.End("the load generator was lost")
-			loss := fmt.Errorf("load generator %d was lost, so its keys can't be checked: %s", r.number, problems.Line(err))
-			g.Rec.UpdateMeta(func(m *history.Meta) {
-				m.LostGenerators = append(m.LostGenerators, int64(r.number))
-				m.Incomplete = problems.Add(m.Incomplete, loss)
-			})
-			g.Log.Error("load generator lost", "generator", r.number, "err", err)
+	parallel.Do(g.all, func(_ int, r *remote) {
+		err := g.follow(ctx, r)
+		if err == nil {
+			r.received.End("")
+			return
+		}
+		_ = r.Close() // it may still be there, and only unreachable
+		r.received.End("the load generator was lost")
+		loss := fmt.Errorf("load generator %d was lost, so its keys can't be checked: %s", r.number, problems.Line(err))
+		g.Rec.UpdateMeta(func(m *history.Meta) {
+			m.LostGenerators = append(m.LostGenerators, int64(r.number))
+			m.Incomplete = problems.Add(m.Incomplete, loss)
 		})
-	}
-	working.Wait()
+		g.Log.Error("load generator lost", "generator", r.number, "err", err)
+	})
 	g.Rec.UpdateMeta(func(m *history.Meta) {
 		for _, r := range g.all {
 			m.ClockError = max(m.ClockError, r.wrong.most)

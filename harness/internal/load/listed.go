@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // listed is the kind of load that sends a list of requests.
@@ -73,12 +73,8 @@ func (l *listed) check() error {
 
 // Send sends the list, and returns when every client is done or the time is up.
 func (l *listed) Send(ctx context.Context) {
-	var sending sync.WaitGroup
 	var left atomic.Int64
-	for _, c := range l.clients {
-		sending.Go(func() { left.Add(int64(len(c.lines) - l.sendAs(ctx, c))) })
-	}
-	sending.Wait()
+	parallel.Do(l.clients, func(_ int, c listedClient) { left.Add(int64(len(c.lines) - l.sendAs(ctx, c))) })
 	if left.Load() > 0 && ctx.Err() == nil {
 		l.Rec.UpdateMeta(func(m *history.Meta) {
 			m.Incomplete = problems.Add(m.Incomplete, fmt.Errorf("load.duration was too short to send %d of the listed requests", left.Load()))

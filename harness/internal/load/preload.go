@@ -8,12 +8,12 @@ import (
 	"hash/crc32"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/text/padding"
 )
 
@@ -88,15 +88,11 @@ func (k *Workloads) preload(ctx context.Context, load plans.Load, group *loadWor
 // preloadEach divides writes among workers.
 func preloadEach(ctx context.Context, workers []*worker, writes []history.Request) error {
 	errs := make([]error, len(workers))
-	var writing sync.WaitGroup
-	for i, w := range workers {
-		writing.Go(func() {
-			for n := i; n < len(writes) && errs[i] == nil; n += len(workers) {
-				errs[i] = w.preload(ctx, writes[n])
-			}
-		})
-	}
-	writing.Wait()
+	parallel.Do(workers, func(i int, w *worker) {
+		for n := i; n < len(writes) && errs[i] == nil; n += len(workers) {
+			errs[i] = w.preload(ctx, writes[n])
+		}
+	})
 	return cmp.Or(errs...)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/alarm"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // Workloads is the usual kind of load: the workers of this process send what the plan's workloads generate.
@@ -86,11 +87,7 @@ func (k *Workloads) Send(ctx context.Context) {
 
 // Close closes all clients at once, because a client program may take its time to end.
 func (k *Workloads) Close() error {
-	var closing sync.WaitGroup
-	for _, client := range k.opened {
-		closing.Go(func() { client.Close() })
-	}
-	closing.Wait()
+	parallel.Do(k.opened, func(_ int, client cluster.Client) { client.Close() })
 	k.opened = nil
 	return nil
 }

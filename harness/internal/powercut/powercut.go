@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -23,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/images"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -169,12 +169,7 @@ func (c *Check) try(ctx context.Context, cut checker.PowerCut) error {
 		return nil
 	}
 	defer members.Close()
-	var asking sync.WaitGroup
-	starts := make([]history.DiskStart, len(members.Nodes))
-	for i, node := range members.Nodes {
-		asking.Go(func() { starts[i] = ask(ctx, members, node, cut) })
-	}
-	asking.Wait()
+	starts := parallel.Map(members.Nodes, func(node history.NodeID) history.DiskStart { return ask(ctx, members, node, cut) })
 	for i, node := range members.Nodes {
 		c.add(cut, node, starts[i])
 	}

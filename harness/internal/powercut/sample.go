@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/powercuts"
@@ -22,6 +21,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/images"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 	"github.com/whitewater-kv/whitewater/internal/seed"
@@ -140,12 +140,7 @@ func (c *Check) startAfter(ctx context.Context, cut images.Cut, promises []*powe
 		programs.Reach, dial = members.Reach, leaders.NewFinder(route).Follow(programs.DialBest)
 		dial = view.View{Prefix: c.History.Meta.KeyPrefix}.Dial(dial)
 	}
-	var asking sync.WaitGroup
-	answers := make([]history.DiskStart, len(members.Nodes))
-	for i, node := range members.Nodes {
-		asking.Go(func() { answers[i] = c.askFor(ctx, dial, node, promises) })
-	}
-	asking.Wait()
+	answers := parallel.Map(members.Nodes, func(node history.NodeID) history.DiskStart { return c.askFor(ctx, dial, node, promises) })
 	starts = map[history.NodeID]history.DiskStart{}
 	for i, node := range members.Nodes {
 		starts[node] = answers[i]

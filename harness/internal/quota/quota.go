@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -272,11 +273,7 @@ func (g *Guard) finish(ctx context.Context) error {
 		g.cluster.CleanUp()
 	}
 	_ = sleep.For(ctx, commitWait)
-	var measuring sync.WaitGroup
-	for _, d := range g.databases {
-		measuring.Go(func() { g.measure(ctx, d) })
-	}
-	measuring.Wait()
+	parallel.Do(g.databases, func(_ int, d *database) { g.measure(ctx, d) })
 	switch spent := g.budget.Spending(); {
 	case spent.Full != "":
 		return errors.New(describeFull(spent.Full))

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
 )
@@ -94,14 +94,10 @@ func (m *members) connect(ctx context.Context, since func() time.Duration) (*clu
 func (m *members) probe(ctx context.Context, wait time.Duration) []error {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	errs := make([]error, len(m.nodes))
-	var probing sync.WaitGroup
-	for i, node := range m.nodes {
+	return parallel.Map(m.nodes, func(node history.NodeID) error {
 		d := dialer.Dialer{Address: m.way.Members[node], TLS: m.tls, HTTP2: m.store.Described.Is(described.GRPC)}
-		probing.Go(func() { errs[i] = d.Probe(ctx, wait) })
-	}
-	probing.Wait()
-	return errs
+		return d.Probe(ctx, wait)
+	})
 }
 
 func (m *members) reach(node history.NodeID) (cluster.Way, error) {

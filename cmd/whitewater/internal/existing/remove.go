@@ -1,6 +1,7 @@
 package existing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
@@ -104,18 +105,7 @@ func (r remover) inParallel(keys []string, do func(part []string) error) error {
 	if r.program.Concurrent {
 		share = (len(keys) + deleters - 1) / deleters
 	}
-	errs := make(chan error, deleters)
-	var working sync.WaitGroup
-	for part := range slices.Chunk(keys, share) {
-		working.Go(func() {
-			if err := do(part); err != nil {
-				errs <- err
-			}
-		})
-	}
-	working.Wait()
-	close(errs)
-	return <-errs
+	return cmp.Or(parallel.Map(slices.Collect(slices.Chunk(keys, share)), do)...)
 }
 
 // confirmDeleted reads a sample of the keys, because the response to a wrong delete request can look like success.
