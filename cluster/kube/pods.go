@@ -113,19 +113,12 @@ func (p *Pods) start(ctx context.Context, image string, generators int) error {
 
 // renew extends the deadline until the run ends. The Job's time begins when Kubernetes sees it, and so never before began.
 func (p *Pods) renew(began time.Time) {
-	tick := time.NewTicker(renewal)
-	defer tick.Stop()
-	for {
-		select {
-		case <-p.ended:
-			return
-		case <-tick.C:
-		}
+	sleep.Every(p.ended, renewal, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), renewal)
 		deadline := int64((time.Since(began) + lifetime).Seconds())
 		_ = p.Patch(ctx, "batch/v1", "jobs", p.Name, object{"spec": object{"activeDeadlineSeconds": deadline}}) // the next one may succeed
 		cancel()
-	}
+	})
 }
 
 // await waits until all pods run. Some errors need a person, so it doesn't wait for long then.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -12,21 +14,14 @@ const heartbeat = 10 * time.Millisecond
 
 // tick runs replication, elections, and the end of leases.
 func (s *sim) tick() {
-	ticker := time.NewTicker(heartbeat)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-		case <-s.life.Done():
-			return
-		}
+	sleep.Every(s.life.Done(), heartbeat, func() {
 		s.mu.Lock()
 		s.lead()
 		s.resurrect()
 		s.replicate()
 		s.expire()
 		s.mu.Unlock()
-	}
+	})
 }
 
 // quorum reports whether n can exchange messages with a majority, including itself.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/harness"
@@ -154,9 +156,5 @@ func awaitDelve(ctx context.Context, w io.Writer, p simulation.Halted, run *stor
 		command += " --init " + escape.Shell(run.File(delveFile))
 	}
 	fmt.Fprintf(w, "waiting for Delve to attach to %s; in another terminal, run\n   %s\n", p.Name, command)
-	look := time.NewTicker(50 * time.Millisecond)
-	defer look.Stop()
-	for procs.Undebugged(p.PID) && ctx.Err() == nil {
-		<-look.C
-	}
+	_ = sleep.Until(ctx, 50*time.Millisecond, func() bool { return !procs.Undebugged(p.PID) }) // the user may give up
 }

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -208,18 +210,11 @@ func newBlock(w io.Writer, style Style) *redrawn {
 }
 
 func (r *redrawn) run() {
-	tick := time.NewTicker(frame)
-	defer tick.Stop()
-	for {
-		select {
-		case <-r.done:
-			return
-		case <-tick.C:
-			r.mu.Lock()
-			r.draw()
-			r.mu.Unlock()
-		}
-	}
+	sleep.Every(r.done, frame, func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.draw()
+	})
 }
 
 func (r *redrawn) Show(s Snapshot) {

@@ -138,18 +138,7 @@ func (g *Guard) Watch(ctx context.Context) (finish func() error) {
 	watching, cancel := context.WithCancel(ctx)
 	var measuring sync.WaitGroup
 	for _, d := range g.databases {
-		measuring.Go(func() {
-			tick := time.NewTicker(measureEvery)
-			defer tick.Stop()
-			for {
-				select {
-				case <-tick.C:
-					g.measure(watching, d)
-				case <-watching.Done():
-					return
-				}
-			}
-		})
+		measuring.Go(func() { sleep.Every(watching.Done(), measureEvery, func() { g.measure(watching, d) }) })
 	}
 	return func() error {
 		cancel()

@@ -18,6 +18,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
@@ -176,14 +178,5 @@ func (*reporter) Close()                                {}
 
 // keepAlive shows that simulated time passes.
 func (r *reporter) keepAlive(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			r.send(News{})
-		case <-ctx.Done():
-			return
-		}
-	}
+	sleep.Every(ctx.Done(), time.Second, func() { r.send(News{}) })
 }

@@ -41,8 +41,8 @@ var layers = map[string][]string{
 	"internal/runfiles":     {"cluster/machine", "store"},
 	"internal/program/play": {"history", "cluster", "nemesis", "internal/machine/sleep", "internal/program", "internal/seed", "internal/text"},
 	"reports": {
-		"history", "checker", "internal/capability", "internal/machine/delay", "internal/machine/valuetrace", "internal/search/blame", "internal/search/figures",
-		"internal/simulation", "internal/stores/traits", "internal/program", "internal/seed", "internal/text",
+		"history", "checker", "internal/capability", "internal/machine/delay", "internal/machine/sleep", "internal/machine/valuetrace", "internal/search/blame",
+		"internal/search/figures", "internal/simulation", "internal/stores/traits", "internal/program", "internal/seed", "internal/text",
 	},
 	"scenarios":    {"history", "cluster", "checker/known", "checker/symptom", "internal/stores", "internal/program", "internal/text"},
 	"internal/fit": {"history", "cluster", "workloads", "nemesis", "checker", "scenarios", "internal/capability", "internal/machine/cache", "internal/stores", "internal/program", "internal/text"},

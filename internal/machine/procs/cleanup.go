@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
 
@@ -127,14 +129,8 @@ func kill(ctx context.Context, pid int, start string) (bool, error) {
 	if err := handle.Kill(); err != nil && Alive(what) {
 		return false, fmt.Errorf("end process %d: %w", pid, err)
 	}
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for Alive(what) {
-		select {
-		case <-ctx.Done():
-			return false, fmt.Errorf("process %d did not exit after SIGKILL: %w", pid, ctx.Err())
-		case <-tick.C:
-		}
+	if err := sleep.Until(ctx, 5*time.Millisecond, func() bool { return !Alive(what) }); err != nil {
+		return false, fmt.Errorf("process %d did not exit after SIGKILL: %w", pid, err)
 	}
 	return true, nil
 }

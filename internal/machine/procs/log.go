@@ -7,6 +7,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // A log that grows beyond its limit keeps KeptBytes of its beginning and of its end, with the line gap between them.
@@ -34,25 +36,11 @@ var shortening sync.RWMutex
 // WatchLog limits a log of this size until Close is called.
 func WatchLog(path string, size, limit int64) *Log {
 	l := &Log{path: path, limit: logLimit(limit), begun: size, done: make(chan struct{})}
-	l.watching.Go(func() { every(logLook, l.done, func() { l.shortenAbove(l.limit) }) })
+	l.watching.Go(func() { sleep.Every(l.done, logLook, func() { l.shortenAbove(l.limit) }) })
 	return l
 }
 
 func logLimit(requested int64) int64 { return max(cmp.Or(requested, DefaultLogBytes), shortBytes) }
-
-// every calls do at an interval until done is closed.
-func every(interval time.Duration, done <-chan struct{}, do func()) {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			do()
-		case <-done:
-			return
-		}
-	}
-}
 
 // Close is called when the process has ended.
 func (l *Log) Close() {

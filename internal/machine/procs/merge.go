@@ -10,6 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 )
 
@@ -66,7 +68,7 @@ func forkMerged(fork func(*exec.Cmd) error, cmd *exec.Cmd, log string, limitByte
 	if err := fork(cmd); err != nil {
 		return nil, err
 	}
-	m.watch.Go(func() { every(mergeInterval, m.done, func() { m.flush() }) })
+	m.watch.Go(func() { sleep.Every(m.done, mergeInterval, func() { m.flush() }) })
 	return m, nil
 }
 

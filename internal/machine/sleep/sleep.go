@@ -27,3 +27,17 @@ func Until(ctx context.Context, pause time.Duration, done func() bool) error {
 	}
 	return nil
 }
+
+// Every calls do at an interval, until done is closed. Like a time.Ticker, it skips the calls for which it is too late.
+func Every(done <-chan struct{}, interval time.Duration, do func()) {
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+			do()
+		case <-done:
+			return
+		}
+	}
+}

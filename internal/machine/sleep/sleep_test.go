@@ -36,3 +36,18 @@ func TestWaitsEndWithTheirContext(t *testing.T) {
 		})
 	}
 }
+
+func TestEveryKeepsItsPace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second+time.Second/2)
+		defer cancel()
+		calls := 0
+		Every(ctx.Done(), time.Second, func() {
+			calls++
+			time.Sleep(time.Second / 4)
+		})
+		if calls != 10 {
+			t.Errorf("%d calls in ten seconds", calls)
+		}
+	})
+}
