@@ -50,39 +50,45 @@ func MaybeKeep() bool {
 		if n == 0 || err != nil {
 			return true // the harness has ended, or needs the network no longer
 		}
-		switch {
-		case n == len(request):
-			err = handTunnel(harness, [4]byte(request))
-		case string(request[:n]) == udpSocket:
-			err = hand(harness, syscall.AF_INET, syscall.SOCK_DGRAM, 0)
-		case string(request[:n]) == routeSocket:
-			err = hand(harness, syscall.AF_NETLINK, syscall.SOCK_RAW, syscall.NETLINK_ROUTE)
-		case string(request[:n]) == diagnosisSocket:
-			err = hand(harness, syscall.AF_NETLINK, syscall.SOCK_RAW, syscall.NETLINK_INET_DIAG)
-		default:
-			err = hand(harness, syscall.AF_INET, syscall.SOCK_STREAM, 0)
-		}
-		if err != nil {
+		if err := hand(harness, request[:n]); err != nil {
 			return true
 		}
 	}
 }
 
-// hand sends a new socket, or the reason why there is none.
-func hand(to *net.UnixConn, family, socketType, protocol int) error {
-	fd, err := syscall.Socket(family, socketType|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, protocol)
-	if err != nil {
-		return procs.Hand(to, 0, os.NewSyscallError("socket", err))
+// hand sends a new socket or the end of a new tunnel, or the reason why there is none.
+func hand(to *net.UnixConn, request []byte) error {
+	fd, err := openDescriptor(request)
+	if err == nil {
+		defer syscall.Close(fd)
 	}
-	defer syscall.Close(fd)
-	return procs.Hand(to, fd, nil)
+	return procs.Hand(to, fd, err)
+}
+
+func openDescriptor(request []byte) (int, error) {
+	switch {
+	case len(request) == net.IPv4len:
+		return tunnel([4]byte(request))
+	case string(request) == udpSocket:
+		return newSocket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
+	case string(request) == routeSocket:
+		return newSocket(syscall.AF_NETLINK, syscall.SOCK_RAW, syscall.NETLINK_ROUTE)
+	case string(request) == diagnosisSocket:
+		return newSocket(syscall.AF_NETLINK, syscall.SOCK_RAW, syscall.NETLINK_INET_DIAG)
+	}
+	return newSocket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+}
+
+func newSocket(family, socketType, protocol int) (int, error) {
+	fd, err := syscall.Socket(family, socketType|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, protocol)
+	return fd, os.NewSyscallError("socket", err)
 }
 
 // raise starts a network interface. That gives lo its address, too.
 func raise(name string) error {
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, 0)
+	fd, err := newSocket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
 	if err != nil {
-		return os.NewSyscallError("socket", err)
+		return err
 	}
 	defer syscall.Close(fd)
 	request := named(name)

@@ -9,8 +9,6 @@ import (
 	"net"
 	"os"
 	"syscall"
-
-	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
 const tunnelName = "packets"
@@ -29,25 +27,15 @@ func (s *Space) Tunnel(address string) (*os.File, error) {
 	return f, nil
 }
 
-// handTunnel sends the end of a new tunnel, or the reason why there is none.
-func handTunnel(to *net.UnixConn, ip [4]byte) error {
-	fd, err := tunnel(ip)
-	if err != nil {
-		return procs.Hand(to, 0, err)
-	}
-	defer syscall.Close(fd)
-	return procs.Hand(to, fd, nil)
-}
-
 // tunnel makes a network interface whose packets a program reads and writes.
 func tunnel(ip [4]byte) (int, error) {
 	fd, err := syscall.Open(TunnelDevice, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return 0, &os.PathError{Op: "open", Path: TunnelDevice, Err: err}
 	}
-	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, 0)
+	socket, err := newSocket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
 	if err != nil {
-		return 0, errors.Join(os.NewSyscallError("socket", err), syscall.Close(fd))
+		return 0, errors.Join(err, syscall.Close(fd))
 	}
 	defer syscall.Close(socket)
 	create, address, mask := named(tunnelName), named(tunnelName), named(tunnelName)
