@@ -70,14 +70,10 @@ func Open(ctx context.Context, keeper procs.Command) (*Space, error) {
 
 // await waits for the keeper's first message.
 func (s *Space) await(ctx context.Context) error {
-	deadline := time.Now().Add(openTimeout)
-	if end, ok := ctx.Deadline(); ok && end.Before(deadline) {
-		deadline = end
-	}
-	defer context.AfterFunc(ctx, func() { _ = s.harness.SetReadDeadline(time.Unix(1, 0)) })()
-	if err := s.harness.SetReadDeadline(deadline); err != nil {
+	if err := s.harness.SetReadDeadline(time.Now().Add(openTimeout)); err != nil {
 		return err
 	}
+	defer context.AfterFunc(ctx, func() { _ = s.harness.SetReadDeadline(time.Unix(1, 0)) })()
 	answer := make([]byte, 1024)
 	n, err := s.harness.Read(answer)
 	if n == 0 && !errors.Is(err, os.ErrDeadlineExceeded) { // the keeper has ended
