@@ -3,7 +3,6 @@
 package clocks
 
 import (
-	"bytes"
 	"encoding/binary"
 	"io"
 	"math"
@@ -70,11 +69,7 @@ func (p *page) use(s settings) error {
 	const versions = (pageSize - settingsAt) / settingsSize
 	place := settingsAt + p.uses%versions*settingsSize
 	p.uses++
-	var data bytes.Buffer
-	if err := binary.Write(&data, binary.LittleEndian, s); err != nil {
-		return err
-	}
-	if _, err := p.memory.WriteAt(data.Bytes(), p.at+place); err != nil {
+	if err := binary.Write(io.NewOffsetWriter(p.memory, p.at+place), binary.LittleEndian, s); err != nil {
 		return err
 	}
 	_, err := p.memory.WriteAt(binary.LittleEndian.AppendUint64(nil, uint64(place)), p.at)
