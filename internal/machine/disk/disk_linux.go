@@ -185,20 +185,14 @@ func (d *Disk) syncSpared() (changes int) {
 }
 
 // Settle makes everything durable that was written so far, as the kernel does within a minute.
-func (d *Disk) Settle() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.settle(false)
-}
+func (d *Disk) Settle() { d.settle(false) }
 
 // SettleStrictly is Settle, but a power cut that loses renames can still undo one whose directory wasn't synced.
-func (d *Disk) SettleStrictly() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.settle(true)
-}
+func (d *Disk) SettleStrictly() { d.settle(true) }
 
 func (d *Disk) settle(openRenames bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	_ = d.absorbAll() // the next sync or power loss reports an error
 	d.undo.settle(openRenames)
 }
