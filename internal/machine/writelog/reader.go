@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -153,10 +154,7 @@ func (r *reader) bytes() ([]byte, error) {
 	if length > maxData {
 		return nil, fmt.Errorf("damaged: a write of %d bytes", length)
 	}
-	if uint64(cap(r.data)) < length {
-		r.data = make([]byte, length)
-	}
-	r.data = r.data[:length]
+	r.data = slices.Grow(r.data[:0], int(length))[:length]
 	_, err = io.ReadFull(r.in, r.data)
 	return r.data, err
 }
