@@ -17,7 +17,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net"
 	"regexp"
 	"sync"
@@ -298,13 +297,9 @@ func (f *Fabric) edge(from, to history.NodeID) *edge {
 	defer f.mu.Unlock()
 	k := pair{from, to}
 	if f.edges[k] == nil {
-		f.edges[k] = newEdge(f.jitter(k))
+		f.edges[k] = newEdge(f.seed.Stream("links " + string(from) + " " + string(to)))
 	}
 	return f.edges[k]
-}
-
-func (f *Fabric) jitter(k pair) *rand.Rand {
-	return f.seed.Stream("links " + string(k.from) + " " + string(k.to))
 }
 
 // serve listens on a free port. handle gets every connection, with src as its source.
