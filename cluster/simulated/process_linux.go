@@ -211,25 +211,22 @@ func (*Process) Limits() machine.Limits { return nil }
 
 // serveProcess carries out a frame about processes.
 func (p *Process) serveProcess(f wire.Frame, data []byte) {
-	if f.Kind == wire.Unsimulated {
+	switch f.Kind {
+	case wire.Unsimulated:
 		p.conductor.refused = cmp.Or(p.conductor.refused, &Unsimulated{Process: p.name, Call: string(data)})
-		return
-	}
-	if f.Kind == wire.Refused {
+	case wire.Refused:
 		p.conductor.refusals.Note(int(p.shownPID), string(data), time.Now())
-		return
-	}
-	if f.Kind == wire.Inventory {
+	case wire.Inventory:
 		if f.ID == p.listing {
 			p.listed <- slices.Clone(data)
 		}
-		return
+	default:
+		answer := wire.Frame{Kind: wire.Answer, ID: f.ID}
+		if slices.ContainsFunc(p.conductor.running(), func(q *Process) bool { return q.shownPID == f.A && q.machine.host == p.machine.host }) {
+			answer.B = 1
+		}
+		p.post(now(), answer, nil)
 	}
-	answer := wire.Frame{Kind: wire.Answer, ID: f.ID}
-	if slices.ContainsFunc(p.conductor.running(), func(q *Process) bool { return q.shownPID == f.A && q.machine.host == p.machine.host }) {
-		answer.B = 1
-	}
-	p.post(now(), answer, nil)
 }
 
 func (p *Process) newID() int64 {
