@@ -59,10 +59,7 @@ func (m *Method) append(b []byte, ctx context.Context, stream uint32, token stri
 		var digits [24]byte
 		left := max((time.Until(deadline)+time.Millisecond-1)/time.Millisecond, 1)
 		text := append(strconv.AppendInt(digits[:0], min(int64(left), 99999999), 10), 'm')
-		b = append(b, 0, byte(len("grpc-timeout")))
-		b = append(b, "grpc-timeout"...)
-		b = append(b, byte(len(text)))
-		b = append(b, text...)
+		b = appendField(b, literal, "grpc-timeout", string(text))
 	}
 	if token != "" {
 		b = appendField(b, secret, "token", token)
