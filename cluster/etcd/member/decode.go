@@ -156,21 +156,13 @@ func steps(ops []*pb.RequestOp) []history.Request {
 	return all
 }
 
+var operators = map[pb.Compare_CompareResult]string{pb.Compare_EQUAL: "=", pb.Compare_NOT_EQUAL: "!=", pb.Compare_LESS: "<", pb.Compare_GREATER: ">"}
+
 func compares(guards []*pb.Compare) []history.Compare {
 	var all []history.Compare
 	for _, g := range guards {
-		c := history.Compare{}
+		c := history.Compare{Op: operators[g.GetResult()]}
 		c.Key, c.End = keys(g.GetKey(), g.GetRangeEnd())
-		switch g.GetResult() {
-		case pb.Compare_EQUAL:
-			c.Op = "="
-		case pb.Compare_NOT_EQUAL:
-			c.Op = "!="
-		case pb.Compare_LESS:
-			c.Op = "<"
-		case pb.Compare_GREATER:
-			c.Op = ">"
-		}
 		switch g.GetTarget() {
 		case pb.Compare_VALUE:
 			c.Target, c.Value = "value", string(g.GetValue())
