@@ -101,19 +101,24 @@ func (w *segmentWriter) begin(path string) (err error) {
 	return err
 }
 
-// write pads a record to eight bytes. The highest byte of the length before it says by how many.
+// write pads a record to eight bytes.
 func (w *segmentWriter) write(kind int64, data []byte) error {
 	w.crc = crc32.Update(w.crc, crc32.MakeTable(crc32.Castagnoli), data)
 	record, err := proto.Marshal(&walpb.Record{Type: &kind, Crc: &w.crc, Data: data})
 	if err != nil {
 		return err
 	}
-	length, padding := uint64(len(record)), -len(record)&7
+	_, err = w.out.Write(frame(record, -len(record)&7))
+	return err
+}
+
+// frame returns a record with its length before it, and some bytes of padding. The highest byte of the length says how many.
+func frame(record []byte, padding int) []byte {
+	length := uint64(len(record))
 	if padding > 0 {
 		length |= uint64(0x80|padding) << 56
 	}
-	_, err = w.out.Write(append(append(binary.LittleEndian.AppendUint64(nil, length), record...), make([]byte, padding)...))
-	return err
+	return append(append(binary.LittleEndian.AppendUint64(nil, length), record...), make([]byte, padding)...)
 }
 
 func (w *segmentWriter) close() error {

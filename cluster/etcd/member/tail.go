@@ -2,7 +2,6 @@ package member
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"io"
 	"io/fs"
@@ -40,13 +39,9 @@ func newTail(data []byte, size, offset int64, crc uint32) (*tail, error) {
 	if err != nil {
 		return nil, err
 	}
-	first := binary.LittleEndian.AppendUint64(nil, uint64(len(body)))
-	if padding := front - header - int64(len(body)); padding > 0 {
-		first = binary.LittleEndian.AppendUint64(nil, uint64(len(body))|uint64(0x80|padding)<<56)
-		body = append(body, make([]byte, padding)...)
-	}
+	first := frame(body, max(0, int(front)-header-len(body)))
 	rest := io.LimitReader(zeros{}, max(0, size-offset-int64(len(data))))
-	return &tail{io.MultiReader(bytes.NewReader(append(first, body...)), bytes.NewReader(data), rest), front, front + size - offset}, nil
+	return &tail{io.MultiReader(bytes.NewReader(first), bytes.NewReader(data), rest), front, front + size - offset}, nil
 }
 
 type zeros struct{}
