@@ -119,20 +119,24 @@ func (b *bolt) walk(page []byte, each func(pair) error) error {
 			return fmt.Errorf("key %x comes after %x", p.key, all[i-1].key)
 		}
 		if p.page == 0 {
-			if err := each(p); err != nil {
-				return err
-			}
-			continue
-		}
-		below, err := b.page(p.page)
-		if err == nil {
-			err = b.walk(below, each)
+			err = each(p)
+		} else {
+			err = b.walkFrom(p.page, each)
 		}
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// walkFrom is walk for a page that hasn't been read yet.
+func (b *bolt) walkFrom(id uint64, each func(pair) error) error {
+	page, err := b.page(id)
+	if err != nil {
+		return err
+	}
+	return b.walk(page, each)
 }
 
 // last returns the last key below a page.

@@ -14,11 +14,7 @@ func readDatabase(file io.ReaderAt, all bool) (content history.SavedDatabase, er
 	if err != nil {
 		return content, err
 	}
-	root, err := b.page(b.root)
-	if err != nil {
-		return content, err
-	}
-	return content, b.walk(root, func(bucket pair) error {
+	return content, b.walkFrom(b.root, func(bucket pair) error {
 		name := string(bucket.key)
 		if !all && name != "meta" && name != "key" {
 			return nil

@@ -97,20 +97,17 @@ func unused(path string) error {
 
 // eachPair calls each for the pairs of the chosen buckets, in order. Damage, and any error of each, is errDamaged.
 func (b *bolt) eachPair(chosen func(bucket string) bool, each func(bucket string, p pair) error) error {
-	root, err := b.page(b.root)
-	if err == nil {
-		err = b.walk(root, func(bucket pair) error {
-			name := string(bucket.key)
-			if !chosen(name) {
-				return nil
-			}
-			page, err := b.bucket(bucket.value)
-			if err != nil {
-				return err
-			}
-			return b.walk(page, func(p pair) error { return each(name, p) })
-		})
-	}
+	err := b.walkFrom(b.root, func(bucket pair) error {
+		name := string(bucket.key)
+		if !chosen(name) {
+			return nil
+		}
+		page, err := b.bucket(bucket.value)
+		if err != nil {
+			return err
+		}
+		return b.walk(page, func(p pair) error { return each(name, p) })
+	})
 	if err != nil {
 		return errDamaged
 	}
