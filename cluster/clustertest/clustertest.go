@@ -118,9 +118,7 @@ func (r *rig) client(id history.NodeID) cluster.Client {
 // do sends a request with enough time.
 func (r *rig) do(id history.NodeID, req history.Request) history.Result {
 	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.ctx, patience)
-	defer cancel()
-	return r.client(id).Do(ctx, req)
+	return r.hurry(id, req, patience)
 }
 
 // ok repeats a request until it succeeds, because the leader may change on a busy machine.
@@ -134,7 +132,7 @@ func (r *rig) ok(id history.NodeID, req history.Request) history.Result {
 	return result
 }
 
-// hurry sends a request with a short deadline.
+// hurry sends a request with a deadline.
 func (r *rig) hurry(id history.NodeID, req history.Request, within time.Duration) history.Result {
 	r.t.Helper()
 	client := r.client(id)

@@ -93,9 +93,7 @@ func (r *rig) play() (got string, known bool) {
 	for line := range strings.Lines(strings.TrimPrefix(script, "\n")) {
 		text, _, _ := strings.Cut(line, " -> ")
 		request, err := history.ParseRequest(strings.TrimSpace(text))
-		if err != nil {
-			r.t.Fatal(err)
-		}
+		r.must(err)
 		shiftRequest(&request, base)
 		id := r.c.Nodes[turn%len(r.c.Nodes)]
 		turn++

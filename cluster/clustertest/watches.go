@@ -150,8 +150,7 @@ func compactedWatch(r *rig) {
 		for shared := range 2 {
 			s := r.watch(history.Watch{Node: id, Key: "gone", Start: first, Stream: shared})
 			<-s.done
-			var compacted *cluster.Compacted
-			if !errors.As(s.err, &compacted) || compacted.Revision != now {
+			if compacted, ok := errors.AsType[*cluster.Compacted](s.err); !ok || compacted.Revision != now {
 				r.t.Errorf("%s: stream %d: %v, want compacted at %d", id, shared, s.err, now)
 			}
 		}
@@ -201,9 +200,7 @@ func administration(r *rig) {
 			r.t.Errorf("%v", err)
 		}
 		hash, err := r.c.Admin.HashKV(r.ctx, id, revision)
-		if err != nil {
-			r.t.Fatal(err)
-		}
+		r.must(err)
 		hashes = append(hashes, hash)
 	}
 	for _, hash := range hashes {
