@@ -53,6 +53,5 @@ func assertionLines(all []Assertion, of func(word string, rest func(*text))) {
 func (s *scanner) assertion(h *History) {
 	e := s.member(h)
 	a := Assertion{At: s.moment(), Kind: s.word("the assertion's kind"), Message: s.word("the assertion's message")}
-	readOptions(s, &a, assertionFields)
-	e.Assertions = append(e.Assertions, a)
+	e.Assertions = append(e.Assertions, withOptions(s, a, assertionFields))
 }

@@ -105,16 +105,12 @@ func (s *scanner) disk(h *History) *Disk {
 
 func (s *scanner) savedLog(h *History) {
 	d := s.disk(h)
-	x := SavedLog{At: s.moment()}
-	readOptions(s, &x, savedLogFields)
-	d.Log = append(d.Log, x)
+	d.Log = append(d.Log, withOptions(s, SavedLog{At: s.moment()}, savedLogFields))
 }
 
 func (s *scanner) savedDatabase(h *History) {
 	d := s.disk(h)
-	x := SavedDatabase{At: s.moment()}
-	readOptions(s, &x, savedDatabaseFields)
-	d.Databases = append(d.Databases, x)
+	d.Databases = append(d.Databases, withOptions(s, SavedDatabase{At: s.moment()}, savedDatabaseFields))
 }
 
 func (s *scanner) damage(h *History) {
@@ -124,7 +120,5 @@ func (s *scanner) damage(h *History) {
 
 func (s *scanner) started(h *History) {
 	d := s.disk(h)
-	x := DiskStart{At: s.moment()}
-	readOptions(s, &x, diskStartFields)
-	d.Starts = append(d.Starts, x)
+	d.Starts = append(d.Starts, withOptions(s, DiskStart{At: s.moment()}, diskStartFields))
 }

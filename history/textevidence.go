@@ -78,8 +78,7 @@ func walLines(w *WAL, of func(word string, rest func(*text)), entries eachEntrie
 
 func (s *scanner) evidence(h *History) {
 	e := Evidence{Node: NodeID(s.word("a node"))}
-	readOptions(s, &e, evidenceFields)
-	h.Evidence = append(h.Evidence, e)
+	h.Evidence = append(h.Evidence, withOptions(s, e, evidenceFields))
 }
 
 // member is the evidence that the line adds to: the last of its node.
@@ -96,38 +95,31 @@ func (s *scanner) member(h *History) *Evidence {
 
 func (s *scanner) lead(h *History) {
 	e := s.member(h)
-	l := Lead{At: s.moment()}
-	readOptions(s, &l, leadFields)
-	e.Leads = append(e.Leads, l)
+	e.Leads = append(e.Leads, withOptions(s, Lead{At: s.moment()}, leadFields))
 }
 
 func (s *scanner) restored(h *History) {
 	e := s.member(h)
 	era := Era{Until: s.moment(), Leads: e.Leads, WAL: e.WAL, Sent: e.Sent}
-	readOptions(s, &era, eraFields)
-	e.Earlier = append(e.Earlier, era)
+	e.Earlier = append(e.Earlier, withOptions(s, era, eraFields))
 	e.Leads, e.WAL, e.Sent = nil, nil, nil
 }
 
 func (s *scanner) crash(h *History) {
 	e := s.member(h)
 	c := LogLine{At: s.moment(), Class: s.word("the crash's class"), Line: s.word("the log's line")}
-	readOptions(s, &c, crashFields)
-	e.Crashes = append(e.Crashes, c)
+	e.Crashes = append(e.Crashes, withOptions(s, c, crashFields))
 }
 
 func (s *scanner) exit(h *History) {
 	e := s.member(h)
 	x := Exit{At: s.moment(), Status: s.word("the exit status")}
-	readOptions(s, &x, exitFields)
-	e.Exits = append(e.Exits, x)
+	e.Exits = append(e.Exits, withOptions(s, x, exitFields))
 }
 
 func (s *scanner) snapshot(h *History) {
 	e := s.member(h)
-	var x Snapshot
-	readOptions(s, &x, snapshotFields)
-	e.Snaps = append(e.Snaps, x)
+	e.Snaps = append(e.Snaps, withOptions(s, Snapshot{}, snapshotFields))
 }
 
 func (s *scanner) wal(h *History) {
@@ -148,9 +140,7 @@ func (s *scanner) log(h *History) *WAL {
 
 func (s *scanner) state(h *History) {
 	w := s.log(h)
-	var x HardState
-	readOptions(s, &x, stateFields)
-	w.States = append(w.States, x)
+	w.States = append(w.States, withOptions(s, HardState{}, stateFields))
 }
 
 func (s *scanner) entry(h *History) {

@@ -85,6 +85,12 @@ func readOptions[T any](s *scanner, x *T, fields *table[T]) {
 	}
 }
 
+// withOptions returns a record with the options that come next.
+func withOptions[T any](s *scanner, x T, fields *table[T]) T {
+	readOptions(s, &x, fields)
+	return x
+}
+
 func (s *scanner) unknownOption(allowed string) {
 	s.failUnknown("unknown option %q; allowed: %s", s.peek(), allowed)
 }

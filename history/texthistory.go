@@ -168,8 +168,7 @@ func (s *scanner) fault(h *History) {
 	s.expect("]")
 	f.Name = s.word("the fault's name")
 	f.Target = s.word("the fault's target")
-	readOptions(s, &f, faultFields)
-	h.Faults = append(h.Faults, f)
+	h.Faults = append(h.Faults, withOptions(s, f, faultFields))
 }
 
 // status writes: status n1 [3s] up running leader=n2 term=3 rev=8.
@@ -194,8 +193,7 @@ func (s *scanner) status(h *History) {
 		s.fail("expected up or down, found %s", s.rest())
 	}
 	st.State = s.word("the process's state")
-	readOptions(s, &st, statusFields)
-	h.Statuses = append(h.Statuses, st)
+	h.Statuses = append(h.Statuses, withOptions(s, st, statusFields))
 }
 
 // moment reads one time in brackets.

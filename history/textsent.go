@@ -37,21 +37,18 @@ func (s *scanner) messages(h *History) *Sent {
 }
 
 func (s *scanner) sentLead(h *History) {
-	sent, l := s.messages(h), Lead{At: s.moment()}
-	readOptions(s, &l, leadFields)
-	sent.Leads = append(sent.Leads, l)
+	sent := s.messages(h)
+	sent.Leads = append(sent.Leads, withOptions(s, Lead{At: s.moment()}, leadFields))
 }
 
 func (s *scanner) vote(h *History) {
-	sent, v := s.messages(h), Vote{At: s.moment()}
-	readOptions(s, &v, voteFields)
-	sent.Votes = append(sent.Votes, v)
+	sent := s.messages(h)
+	sent.Votes = append(sent.Votes, withOptions(s, Vote{At: s.moment()}, voteFields))
 }
 
 func (s *scanner) away(h *History) {
-	sent, a := s.messages(h), Away{}
-	readOptions(s, &a, awayFields)
-	sent.Away = append(sent.Away, a)
+	sent := s.messages(h)
+	sent.Away = append(sent.Away, withOptions(s, Away{}, awayFields))
 }
 
 func (s *scanner) commit(h *History) {

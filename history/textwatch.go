@@ -19,8 +19,7 @@ func (s *scanner) watch(h *History) {
 	w.Closed = s.duration("the time of closing")
 	s.expect("]")
 	w.Purpose = s.word("the watch's purpose (observer, replay, load)")
-	readOptions(s, &w, watchFields)
-	h.Watches = append(h.Watches, w)
+	h.Watches = append(h.Watches, withOptions(s, w, watchFields))
 }
 
 // response writes: response 1 [5ms] rev=7 put (x 1 mod=7) delete (y "" mod=7) prev (y 3 mod=2).
