@@ -34,9 +34,7 @@ func (s *jsonScanner) record() Record {
 	default:
 		s.failUnknown("unknown type %q; allowed: invoke, ok, fail, info, watch, response, status, evidence, log, meta", kind)
 	}
-	if s.err == nil && s.next() != 0 {
-		s.fail("expected the end of the line, found %s", s.found())
-	}
+	s.end()
 	return r
 }
 

@@ -88,8 +88,7 @@ func (s *scanner) rest() string {
 
 // accept consumes the mark if it comes next.
 func (s *scanner) accept(mark string) bool {
-	s.space()
-	if s.err != nil || !strings.HasPrefix(s.line[s.at:], mark) {
+	if !s.ahead(mark) {
 		return false
 	}
 	s.at += len(mark)
@@ -143,8 +142,7 @@ func (s *scanner) optionAhead() bool {
 
 // word reads a bare word or a quoted string.
 func (s *scanner) word(what string) string {
-	s.space()
-	if s.err == nil && strings.HasPrefix(s.line[s.at:], `"`) {
+	if s.ahead(`"`) {
 		return s.quoted()
 	}
 	word := s.peek()

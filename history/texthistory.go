@@ -159,12 +159,10 @@ func (t *text) fault(f Fault) {
 func (s *scanner) fault(h *History) {
 	f := Fault{ID: int(s.number("the fault's number"))}
 	s.expect("[")
-	for _, at := range []struct {
-		what string
-		to   *time.Duration
-	}{{"the start", &f.Start}, {"when it was active", &f.Active}, {"when healing began", &f.Heal}, {"the end", &f.End}} {
-		*at.to = s.duration(at.what)
-	}
+	f.Start = s.duration("the start")
+	f.Active = s.duration("when it was active")
+	f.Heal = s.duration("when healing began")
+	f.End = s.duration("the end")
 	s.expect("]")
 	f.Name = s.word("the fault's name")
 	f.Target = s.word("the fault's target")
