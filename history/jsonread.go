@@ -202,16 +202,10 @@ func (s *jsonScanner) request(r *Request) {
 
 func (s *jsonScanner) function() Kind {
 	word := s.name()
-	for k := range kinds {
-		if k.Function() == word {
-			return k
-		}
+	if k := slices.Index(functions, word); k >= 0 {
+		return Kind(k)
 	}
-	var allowed []string
-	for k := range kinds {
-		allowed = append(allowed, k.Function())
-	}
-	s.failUnknown("unknown f %q; allowed: %s", word, strings.Join(allowed, ", "))
+	s.failUnknown("unknown f %q; allowed: %s", word, strings.Join(functions, ", "))
 	return Get
 }
 

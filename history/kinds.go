@@ -44,6 +44,16 @@ var forms = [256]struct {
 	Call:       {verb: "call", fields: []string{"value"}, traits: command},
 }
 
+// verbs and functions are the names of the kinds in the text form and in JSON, by number.
+var verbs, functions = kindNames(Kind.String), kindNames(Kind.Function)
+
+func kindNames(name func(Kind) string) (names []string) {
+	for k := range kinds {
+		names = append(names, name(k))
+	}
+	return names
+}
+
 // String is the kind's verb in the text form.
 func (k Kind) String() string { return cmp.Or(forms[k].verb, "unknown kind") }
 

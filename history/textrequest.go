@@ -109,15 +109,9 @@ func (s *scanner) request(r *Request) {
 
 func (s *scanner) kind() Kind {
 	verb := s.peek()
-	for k, form := range forms[:kinds] {
-		if form.verb == verb {
-			s.at += len(verb)
-			return Kind(k)
-		}
-	}
-	verbs := make([]string, kinds)
-	for k, form := range forms[:kinds] {
-		verbs[k] = form.verb
+	if k := slices.Index(verbs, verb); k >= 0 {
+		s.at += len(verb)
+		return Kind(k)
 	}
 	s.fail("expected a request, found %s; allowed: %s", s.rest(), strings.Join(verbs, ", "))
 	return Get
