@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
@@ -127,7 +128,6 @@ type WatchLog struct {
 
 	mu      sync.Mutex
 	watch   Watch
-	closed  bool
 	drained int // responses that Drain has taken
 	logged  struct{ opened, closed bool }
 }
@@ -154,8 +154,7 @@ func (w *WatchLog) Close(compacted int64, reason string) {
 	now := w.recorder.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.closed {
-		w.closed = true
+	if w.watch.Closed == 0 {
 		now = max(now, 1) // zero means that it is open
 		w.watch.Closed, w.watch.Compacted, w.watch.Error = now, compacted, reason
 	}
@@ -176,7 +175,7 @@ func (w *WatchLog) drain(records []Record) []Record {
 	if w.recorder.passing {
 		w.watch.Responses, w.drained = nil, 0
 	}
-	if w.closed && !w.logged.closed {
+	if w.watch.Closed > 0 && !w.logged.closed {
 		w.logged.closed = true
 		closed := w.watch
 		closed.Responses = nil
@@ -191,8 +190,6 @@ func (w *WatchLog) collect(now time.Duration) Watch {
 	defer w.mu.Unlock()
 	whole := w.watch
 	whole.Responses = slices.Clone(whole.Responses)
-	if !w.closed {
-		whole.Closed = now
-	}
+	whole.Closed = cmp.Or(whole.Closed, now)
 	return whole
 }
