@@ -165,18 +165,18 @@ func Holds(v View, c *history.Compare) bool {
 }
 
 func held(kv *history.KV, c *history.Compare) bool {
-	order := 0
+	var order int64 // only its sign counts
 	switch c.Target {
 	case "value":
-		order = strings.Compare(kv.Value, c.Value)
+		order = int64(strings.Compare(kv.Value, c.Value))
 	case "version":
-		order = sign(kv.Version - c.Number)
+		order = kv.Version - c.Number
 	case "mod":
-		order = sign(kv.Mod - c.Number)
+		order = kv.Mod - c.Number
 	case "create":
-		order = sign(kv.Create - c.Number)
+		order = kv.Create - c.Number
 	case "lease":
-		order = sign(kv.Lease - c.Number)
+		order = kv.Lease - c.Number
 	}
 	switch c.Op {
 	case "=":
@@ -187,16 +187,6 @@ func held(kv *history.KV, c *history.Compare) bool {
 		return order < 0
 	}
 	return order > 0
-}
-
-func sign(n int64) int {
-	switch {
-	case n < 0:
-		return -1
-	case n > 0:
-		return 1
-	}
-	return 0
 }
 
 // Read answers a get or a range from the view, whatever revision it asks for. Of a sorted range, the answer also has pairs beyond the limit
