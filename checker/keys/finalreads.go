@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -122,11 +123,7 @@ func (f *finalReads) addAbsences(names []string) {
 		}
 	}
 	for _, list := range f.lists {
-		from, _ := slices.BinarySearch(names, list.key)
-		for _, name := range names[from:] {
-			if !history.InRange(name, list.key, list.end) {
-				break
-			}
+		for _, name := range model.Within(names, list.key, list.end) {
 			k := f.keys[name]
 			if !slices.ContainsFunc(k.reads, func(read finalRead) bool { return read.id == list.id }) {
 				k.reads = append(k.reads, list.finalRead)

@@ -15,9 +15,6 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// compactedWord is the error table's word for a revision that is refused because it was compacted.
-const compactedWord = "compacted"
-
 // compacting judges what compaction refuses. A revision is refused as compacted only if a compaction beyond it had been
 // requested, by an operation or from outside; and once a compaction was answered, or something was refused because of it, a
 // read of a revision below it is refused by every member: etcd brings a member up to the commit index before it answers a
@@ -59,7 +56,7 @@ func (c *compacting) see(op *history.Op) {
 		c.asked, c.highest = append(c.asked, op), append(c.highest, highest)
 	}
 	switch {
-	case op.Result.Outcome == history.Fail && op.Result.Error == compactedWord:
+	case op.Result.Outcome == history.Fail && op.Result.Error == history.RevisionCompacted:
 		c.refused++
 		switch {
 		case c.early(op) == "":

@@ -32,10 +32,9 @@ const meanwhileLines = 12
 func Meanwhile(h *history.History, from, to time.Duration) []string {
 	var lines []string
 	for _, fault := range h.Faults {
-		if fault.Start > to || FaultEnd(fault) < from {
-			continue
+		if Active(&fault, from, to) {
+			lines = append(lines, faultLine(h, &fault))
 		}
-		lines = append(lines, faultLine(h, &fault))
 	}
 	var leaders []string
 	for _, s := range leaderStatements(h, to) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -76,7 +77,7 @@ func (c *Checker) Add(op *history.Op) {
 	default:
 		c.skip(req)
 	}
-	c.lastReturn = max(c.lastReturn, endOf(op))
+	c.lastReturn = max(c.lastReturn, verdict.Over(op))
 }
 
 // claim notes a key that only an operation without a step names, such as a failed put. A final range must not show a value for it.

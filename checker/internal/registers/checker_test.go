@@ -8,6 +8,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
@@ -42,7 +43,7 @@ func byPorcupine(ops []*history.Op) bool {
 	var all []porcupine.Operation
 	for _, op := range ops {
 		showsPrev[op.Request.Kind] = showsPrev[op.Request.Kind] || len(op.Result.Prev) > 0
-		all = append(all, porcupine.Operation{Input: op, Call: int64(op.Call), Return: int64(endOf(op))})
+		all = append(all, porcupine.Operation{Input: op, Call: int64(op.Call), Return: int64(verdict.Over(op))})
 	}
 	valueOf := func(kvs []history.KV) string {
 		if len(kvs) == 0 {

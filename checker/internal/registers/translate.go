@@ -3,10 +3,10 @@ package registers
 import (
 	"hash/maphash"
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -73,17 +73,9 @@ func isWellFormedRange(op *history.Op) bool {
 	return (res.Count == 0 || res.Count == shown) && (req.Limit == 0 || shown <= req.Limit)
 }
 
-// endOf returns until when an operation may take effect.
-func endOf(op *history.Op) time.Duration {
-	if op.Result.Outcome == history.Unknown {
-		return history.Forever
-	}
-	return op.Return
-}
-
 // stepOf returns the step for an operation's request, or for a put in its transaction.
 func (t *translator) stepOf(op *history.Op, req *history.Request, res *history.Result) step {
-	s := step{id: op.ID, call: op.Call, end: endOf(op)}
+	s := step{id: op.ID, call: op.Call, end: verdict.Over(op)}
 	switch req.Kind {
 	case history.Delete:
 		s.writes = absent
