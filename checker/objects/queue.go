@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -159,12 +160,8 @@ func skipped(f *check.Findings, order []string, place map[string]int, writes map
 	if len(order) == 0 {
 		return
 	}
-	first, last := writes[order[0]], writes[order[0]]
-	for _, value := range order {
-		if writes[value].Call > last.Call {
-			last = writes[value]
-		}
-	}
+	first := writes[order[0]]
+	last := writes[slices.MaxFunc(order, func(a, b string) int { return cmp.Compare(writes[a].Call, writes[b].Call) })]
 	for _, value := range verdict.SortedKeys(writes) {
 		w := writes[value]
 		if _, ok := place[value]; !ok && w.Result.Outcome == history.OK && w.Return < last.Call && w.Call > verdict.Over(first) {

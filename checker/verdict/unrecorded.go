@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"context"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -43,11 +44,7 @@ func UnrecordedCompactions(ctx context.Context, s *history.Stream, compactions [
 			o.upTo = max(o.upTo, unasked(entries, asked, logged))
 		}
 	}
-	for i := range h.Faults {
-		if f := &h.Faults[i]; f.MayDo(history.Compacts) {
-			o.fault = true
-		}
-	}
+	o.fault = slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.Compacts) })
 	return o, nil
 }
 

@@ -189,17 +189,11 @@ func (r *register) retireDone() {
 }
 
 func (r *register) forgetRetired() {
+	isRetired := func(s *step) bool { return s.retired }
 	for i := range r.states {
-		if !slices.ContainsFunc(r.states[i].done, func(s *step) bool { return s.retired }) {
-			continue
+		if done := r.states[i].done; slices.ContainsFunc(done, isRetired) {
+			r.states[i].done = slices.DeleteFunc(slices.Clone(done), isRetired) // states share these lists
 		}
-		left := make([]*step, 0, len(r.states[i].done)-1) // states share these lists
-		for _, s := range r.states[i].done {
-			if !s.retired {
-				left = append(left, s)
-			}
-		}
-		r.states[i].done = left
 	}
 }
 
