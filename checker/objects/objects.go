@@ -12,14 +12,11 @@ import (
 
 // objects are the kinds of object that other tools' histories are about, by the beginning of their names, each with the
 // function that judges all operations on one of them.
-var objects = []struct {
-	prefix string
-	judge  func(ctx context.Context, f *check.Findings, name string, ops []*history.Op)
-}{
-	{"counter/", judgeCounter},
-	{"queue/", judgeQueue},
-	{"accounts/", judgeAccounts},
-	{"watch/", judgeWatchLogs},
+var objects = map[string]func(ctx context.Context, f *check.Findings, name string, ops []*history.Op){
+	"counter/":  judgeCounter,
+	"queue/":    judgeQueue,
+	"accounts/": judgeAccounts,
+	"watch/":    judgeWatchLogs,
 }
 
 // Imported judges what imported histories record of objects that aren't keys with values: a counter is linearizable, a
@@ -37,14 +34,10 @@ func Imported(ctx context.Context, h *history.History, lim verdict.Limits) verdi
 		}
 	}
 	for _, name := range verdict.SortedKeys(byName) {
-		known := false
-		for _, kind := range objects {
-			if strings.HasPrefix(name, kind.prefix) && !known {
-				known = true
-				kind.judge(ctx, f, name, byName[name])
-			}
-		}
-		if !known {
+		prefix := name[:strings.IndexByte(name, '/')+1]
+		if judge, known := objects[prefix]; known {
+			judge(ctx, f, name, byName[name])
+		} else {
 			f.Doubt("unknown-object", "%s is of a kind that this check doesn't know", name)
 		}
 	}
