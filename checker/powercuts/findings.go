@@ -104,23 +104,27 @@ func (p *powerCuts) leftAt(cut history.DiskStart, write loggedWrite) func() verd
 					database = fmt.Sprintf("entry %d, revision %d", x.Index, x.Revision)
 				}
 			}
-			start := started(e.Disk, cut)
-			bad, said := !start.Kept, "lacks the write"
-			switch {
-			case start.Kept:
-				said = "has the write"
-			case start.Ended:
-				c := crashAt(start)
-				said = "exited with " + c.Quote()
-			case start.Error != "" && len(p.exited(cut)) > 0:
-				bad, said = false, "not asked"
-			case start.Error != "":
-				bad, said = false, verdict.ClipText(start.Error, 200)
-			}
+			bad, said := p.describe(started(e.Disk, cut), cut, "lacks the write")
 			table.Add(bad, string(e.Node), log, database, said)
 		}
 		return table
 	}
+}
+
+// describe says for a table what a member did when it was started after a power cut. lacks is what to say if it answered without the write.
+func (p *powerCuts) describe(start, cut history.DiskStart, lacks string) (bad bool, said string) {
+	switch {
+	case start.Kept:
+		return false, "has the write"
+	case start.Ended:
+		c := crashAt(start)
+		return true, "exited with " + c.Quote()
+	case start.Error != "" && len(p.exited(cut)) > 0:
+		return false, "not asked"
+	case start.Error != "":
+		return false, verdict.ClipText(start.Error, 200)
+	}
+	return true, lacks
 }
 
 // damaged files disks that couldn't be read. If so many members are concerned that no majority may be left, the check can't pass.

@@ -93,21 +93,13 @@ func (p *powerCuts) whenStarted(cut history.DiskStart) func() verdict.Table {
 		}
 		table := verdict.Table{Title: fmt.Sprintf(title, p.h.When(cut.At)), Columns: []string{"member", "when started"}}
 		for _, e := range p.disks {
-			switch s, node := started(e.Disk, cut), string(e.Node); {
-			case s.Kept:
-				table.Add(false, node, "has the write")
-			case s.Ended:
-				c := crashAt(s)
-				table.Add(true, node, "exited with "+c.Quote())
-			case s.Error != "" && len(p.exited(cut)) > 0:
-				table.Add(false, node, "not asked")
-			case s.Error != "":
-				table.Add(false, node, verdict.ClipText(s.Error, 200))
-			case s.Found:
-				table.Add(true, node, fmt.Sprintf("reads %q as %q", s.Key, s.Value))
-			default:
-				table.Add(true, node, fmt.Sprintf("doesn't have %q", s.Key))
+			s := started(e.Disk, cut)
+			lacks := fmt.Sprintf("doesn't have %q", s.Key)
+			if s.Found {
+				lacks = fmt.Sprintf("reads %q as %q", s.Key, s.Value)
 			}
+			bad, said := p.describe(s, cut, lacks)
+			table.Add(bad, string(e.Node), said)
 		}
 		return table
 	}
