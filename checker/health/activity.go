@@ -176,11 +176,8 @@ func (a *activity) ofList(f *check.Findings, w *check.Window) verdict.Result {
 	if a.tally.total == 0 {
 		f.Doubt(doubt.TooFewOperations, "none of the listed requests succeeded")
 	}
-	for _, fault := range a.unmet {
-		a.met[fault] = true
-	}
-	for fault := range a.met {
-		a.met[fault] = true
+	for i := range w.History.Faults {
+		a.met[&w.History.Faults[i]] = true
 	}
 	faults(f, a.met)
 	return f.Done(w.Stream.Ops, fmt.Sprintf("%d of the listed requests succeeded, and %d faults took effect", a.tally.total, w.History.FaultCount()), "")

@@ -58,9 +58,7 @@ func (last statuses) readyToChange(members, targets []history.NodeID) bool {
 	leaderless := func(n history.NodeID) bool {
 		return !last.always(n, func(s history.Status) bool { return s.Up && s.Leader != "" })
 	}
-	runs := func(n history.NodeID) bool {
-		return last.always(n, func(s history.Status) bool { return s.State == "running" })
-	}
+	running := func(n history.NodeID) bool { return last.always(n, runs) }
 	staying := without(members, targets)
-	return len(staying) > 0 && !slices.ContainsFunc(staying, leaderless) && (len(targets) == 0 || slices.ContainsFunc(targets, runs))
+	return len(staying) > 0 && !slices.ContainsFunc(staying, leaderless) && (len(targets) == 0 || slices.ContainsFunc(targets, running))
 }
