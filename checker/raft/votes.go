@@ -42,7 +42,7 @@ func elections(f *check.Findings) {
 					have++
 				}
 				// The quorum changes at an unknown time during a membership change, so the smaller one is accepted.
-				if voter.Node != e.Node && (mayBeAway(voter.Sent, l.At) || mayBeAway(voter.Sent, elected)) {
+				if voter.Node != e.Node && (awayBetween(voter.Sent, l.At, l.At) || awayBetween(voter.Sent, elected, elected)) {
 					size--
 				}
 			}
@@ -66,11 +66,6 @@ func elections(f *check.Findings) {
 // removed reports whether a member certainly wasn't part of the cluster.
 func removed(s *history.Sent, at time.Duration) bool {
 	return slices.ContainsFunc(s.Away, func(a history.Away) bool { return a.Left != 0 && at > a.Left && (a.Joins == 0 || at < a.Joins) })
-}
-
-// mayBeAway reports whether the members may have elected a leader without one of them.
-func mayBeAway(s *history.Sent, at time.Duration) bool {
-	return slices.ContainsFunc(s.Away, func(a history.Away) bool { return at >= a.Leaves && (a.Votes == 0 || at <= a.Votes) })
 }
 
 // awayBetween reports whether a member may have been removed, or added again, between two moments.
