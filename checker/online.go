@@ -70,14 +70,14 @@ func (o *Online) Add(records []history.Record, until time.Duration) Certified {
 		o.feed.Add(r)
 	}
 	outcome := o.feed.Now(until)
-	o.values.advance()
+	o.values.advance(o.values.called)
 	return o.combined(outcome)
 }
 
 // Finish certifies what is left when everything was added.
 func (o *Online) Finish() Certified {
 	outcome := o.feed.Finish()
-	o.values.finish()
+	o.values.advance(history.Forever)
 	return o.combined(outcome)
 }
 

@@ -61,15 +61,9 @@ func (v *onlineValues) add(op *history.Op) {
 	}
 }
 
-func (v *onlineValues) advance() {
+func (v *onlineValues) advance(until time.Duration) {
 	if v.stopped == "" {
-		v.checker.Advance(v.called)
-	}
-}
-
-func (v *onlineValues) finish() {
-	if v.stopped == "" {
-		v.checker.Advance(history.Forever)
+		v.checker.Advance(until)
 	}
 }
 
