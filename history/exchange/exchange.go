@@ -50,16 +50,9 @@ type Options struct {
 
 // format is a form of file that Load reads.
 type format struct {
-	clean func(text []byte) []byte // takes out what isn't part of the form; may be nil
+	clean func(text []byte) []byte // takes out what isn't part of the form
 	looks func(text []byte) bool   // whether a file is of this form, by how it begins
 	read  func(text string, in *importer) error
-}
-
-func (f format) cleaned(text []byte) []byte {
-	if f.clean == nil {
-		return text
-	}
-	return f.clean(text)
 }
 
 // formats are tried in this order.
@@ -81,7 +74,7 @@ func Load(data []byte, o Options) (h *history.History, notes []string, err error
 		return &history.History{}, []string{"the file is empty"}, nil
 	}
 	for _, f := range formats {
-		if plain := f.cleaned(text); f.looks(plain) {
+		if plain := f.clean(text); f.looks(plain) {
 			return load(f, plain, o)
 		}
 	}
