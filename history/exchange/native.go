@@ -63,8 +63,8 @@ func (x *natives) of(op *history.Op) native {
 		n.f += end
 		return n
 	}
-	if micros, ok := transactional(req, res); ok {
-		n.f, n.asked, n.seen = "txn", micros(false), micros(true)
+	if steps, answers := transactional(req, res); len(steps) > 0 {
+		n.f, n.asked, n.seen = "txn", micros(steps, nil), micros(steps, answers)
 		return n
 	}
 	switch req.Kind {
@@ -205,10 +205,10 @@ func (n *native) txn(req *history.Request, res *history.Result) {
 	n.asked, n.seen = micros(req.Then, nil), micros(req.Then, res.Responses)
 }
 
-// transactional reports whether the request is about lists and registers of transactions alone, and gives its parts. What
+// transactional returns a request's parts with their answers, if it is about lists and registers of transactions alone. What
 // lost its guard has read.
-func transactional(req *history.Request, res *history.Result) (func(answered bool) node, bool) {
-	steps, answers := []history.Request{*req}, []history.Result{*res}
+func transactional(req *history.Request, res *history.Result) (steps []history.Request, answers []history.Result) {
+	steps, answers = []history.Request{*req}, []history.Result{*res}
 	switch {
 	case req.Kind == history.Range && res.Outcome == history.OK && len(res.KVs) > 0: // reads of the keys that it showed
 		steps, answers = nil, nil
@@ -224,18 +224,10 @@ func transactional(req *history.Request, res *history.Result) (func(answered boo
 	}
 	for i := range steps {
 		if key := steps[i].Key; steps[i].Kind > history.Put && steps[i].Kind != history.Append || !strings.HasPrefix(key, listPrefix) && !strings.HasPrefix(key, registerPrefix) {
-			return nil, false
+			return nil, nil
 		}
 	}
-	if len(steps) == 0 {
-		return nil, false
-	}
-	return func(answered bool) node {
-		if !answered {
-			return micros(steps, nil)
-		}
-		return micros(steps, answers)
-	}, true
+	return steps, answers
 }
 
 // micros are [[:r k v] [:w k v] [:append k element] …].
