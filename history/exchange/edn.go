@@ -65,11 +65,8 @@ func (r *ednReader) space() {
 		case strings.HasPrefix(r.text[r.at:], noBreakSpace):
 			r.at += len(noBreakSpace)
 		case c == ';', c == '#' && strings.HasPrefix(r.text[r.at:], "# "):
-			if end := strings.IndexByte(r.text[r.at:], '\n'); end >= 0 {
-				r.at += end
-			} else {
-				r.at = len(r.text)
-			}
+			comment, _, _ := strings.Cut(r.text[r.at:], "\n")
+			r.at += len(comment)
 		case strings.HasPrefix(r.text[r.at:], "#_"):
 			r.at += 2
 			r.form()

@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 )
@@ -85,8 +86,6 @@ func (n node) between(b []byte, open, end byte, each func(node, []byte) []byte, 
 	return append(b, end)
 }
 
-const hexDigits = "0123456789abcdef"
-
 // appendQuoted quotes with the escapes that EDN and JSON share.
 func appendQuoted(b []byte, text string) []byte {
 	b = append(b, '"')
@@ -95,7 +94,7 @@ func appendQuoted(b []byte, text string) []byte {
 		case c == '"' || c == '\\':
 			b = append(b, '\\', byte(c))
 		case c < ' ' || c == 0x7f:
-			b = append(b, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
+			b = fmt.Appendf(b, `\u%04x`, c)
 		default:
 			b = append(b, string(c)...)
 		}
