@@ -39,9 +39,7 @@ const (
 func (s *service) add(op *history.Op) {
 	switch {
 	case op.Request.Local(), op.Result.Aborted: // a member may answer these alone
-	case op.Result.Outcome == history.OK:
-		s.returns.Add(op.Return)
-	case history.Unfamiliar(op.Result.Error): // the store may have served it
+	case op.Result.Outcome == history.OK, history.Unfamiliar(op.Result.Error): // the store has served it, or may have
 		s.returns.Add(op.Return)
 	default:
 		s.addFailures(op)
