@@ -23,14 +23,14 @@ func evidenceLines(e Evidence, line func(func(*text)), entries eachEntries) {
 	}
 	of("evidence", func(t *text) { writeOptions(t, &e, evidenceFields) })
 	for _, era := range e.Earlier {
-		leadLines(era.Leads, of)
+		leadLines("lead", era.Leads, of)
 		writeSent(era.Sent, of)
 		if era.WAL != nil {
 			walLines(era.WAL, of, entries)
 		}
 		of("restored", func(t *text) { t.times(era.Until); writeOptions(t, &era, eraFields) })
 	}
-	leadLines(e.Leads, of)
+	leadLines("lead", e.Leads, of)
 	for _, c := range e.Crashes {
 		of("crash", func(t *text) { t.times(c.At); t.word(c.Class); t.word(c.Line); writeOptions(t, &c, crashFields) })
 	}
@@ -50,9 +50,9 @@ func evidenceLines(e Evidence, line func(func(*text)), entries eachEntries) {
 	}
 }
 
-func leadLines(leads []Lead, of func(word string, rest func(*text))) {
+func leadLines(word string, leads []Lead, of func(word string, rest func(*text))) {
 	for _, l := range leads {
-		of("lead", func(t *text) { t.times(l.At); writeOptions(t, &l, leadFields) })
+		of(word, func(t *text) { t.times(l.At); writeOptions(t, &l, leadFields) })
 	}
 }
 

@@ -6,9 +6,7 @@ func writeSent(s *Sent, of func(kind string, rest func(*text))) {
 		return
 	}
 	of("sent", func(t *text) { writeOptions(t, s, sentFields) })
-	for _, l := range s.Leads {
-		of("sent-lead", func(t *text) { t.times(l.At); writeOptions(t, &l, leadFields) })
-	}
+	leadLines("sent-lead", s.Leads, of)
 	for _, v := range s.Votes {
 		of("vote", func(t *text) { t.times(v.At); writeOptions(t, &v, voteFields) })
 	}
