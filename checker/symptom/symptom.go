@@ -83,17 +83,14 @@ func Of(h *history.History, results []verdict.Result) (causes []Symptom) {
 		groups = [][]Sighting{{all[core]}}
 	}
 	for i, s := range all {
-		at := slices.IndexFunc(groups, func(g []Sighting) bool { return g[0].explains(&s) })
 		switch {
 		case i == core:
 		case s.isCrash() && !all[core].leadsTo(&s):
-			groups = addCrash(groups, s)
+			groups = addTo(groups, s, func(lead *Sighting) bool { return lead.Crash != nil && lead.Crash.Signature == s.Crash.Signature })
 		case core >= 0 && s.apart() == nil:
 			groups[0] = append(groups[0], s)
-		case at < 0:
-			groups = append(groups, []Sighting{s})
 		default:
-			groups[at] = append(groups[at], s)
+			groups = addTo(groups, s, func(lead *Sighting) bool { return lead.explains(&s) })
 		}
 	}
 	for _, g := range groups {
@@ -109,9 +106,9 @@ func Of(h *history.History, results []verdict.Result) (causes []Symptom) {
 	return causes
 }
 
-// addCrash adds a crash to the group of those with its signature, or as a new group.
-func addCrash(groups [][]Sighting, s Sighting) [][]Sighting {
-	at := slices.IndexFunc(groups, func(g []Sighting) bool { return g[0].Crash != nil && g[0].Crash.Signature == s.Crash.Signature })
+// addTo adds a finding to the first group whose lead it fits, or as a new group.
+func addTo(groups [][]Sighting, s Sighting, fits func(lead *Sighting) bool) [][]Sighting {
+	at := slices.IndexFunc(groups, func(g []Sighting) bool { return fits(&g[0]) })
 	if at < 0 {
 		return append(groups, []Sighting{s})
 	}
