@@ -45,42 +45,32 @@ func Load(read func(name string) ([]byte, error)) (Run, error) {
 	if err := decode(data, &run.Document, &run.Document); err != nil {
 		return Run{}, err
 	}
-	if err := run.loadFigures(read); err != nil {
+	err = readOptional(read, summary.FiguresFile, func(data []byte) error { return json.Unmarshal(data, &run.Document.Figures) })
+	if err != nil {
 		return Run{}, err
 	}
 	if run.Document.Work != nil {
-		err = run.loadProfile(read)
-		return run, err
+		err = readOptional(read, work.ProfileFile, func(data []byte) (err error) {
+			run.Profile, err = work.Decode(data)
+			return err
+		})
+	} else {
+		err = readOptional(read, "latency.hlog", func(data []byte) (err error) {
+			run.Latencies, err = latency.ReadLog(bytes.NewReader(data))
+			return err
+		})
 	}
-	log, err := read("latency.hlog")
-	if errors.Is(err, fs.ErrNotExist) {
-		return run, nil
-	}
-	if err != nil {
-		return Run{}, fmt.Errorf("read latency.hlog: %w", err)
-	}
-	run.Latencies, err = latency.ReadLog(bytes.NewReader(log))
 	return run, err
 }
 
-func (r *Run) loadFigures(read func(name string) ([]byte, error)) error {
-	data, err := read(summary.FiguresFile)
+// readOptional parses a file of a run, if it has that.
+func readOptional(read func(name string) ([]byte, error), name string, parse func([]byte) error) error {
+	data, err := read(name)
 	if err == nil && data != nil {
-		err = json.Unmarshal(data, &r.Document.Figures)
+		err = parse(data)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("read %s: %w", summary.FiguresFile, err)
-	}
-	return nil
-}
-
-func (r *Run) loadProfile(read func(name string) ([]byte, error)) error {
-	data, err := read(work.ProfileFile)
-	if err == nil {
-		r.Profile, err = work.Decode(data)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("read %s: %w", work.ProfileFile, err)
+		return fmt.Errorf("read %s: %w", name, err)
 	}
 	return nil
 }
