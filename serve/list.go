@@ -89,7 +89,7 @@ func (s *site) choose(query url.Values) (*listPage, error) {
 	p.Verdicts = distinct(runs, Run.Words)
 	runs = slices.DeleteFunc(runs, func(r Run) bool { return !p.match(r) })
 	p.Matching = len(runs)
-	from := min((page-1)*perPage, len(runs))
+	from := min(min(page-1, len(runs))*perPage, len(runs)) // a huge page would overflow
 	p.Runs = runs[from:min(from+perPage, len(runs))]
 	p.First, p.Last = from+1, from+len(p.Runs)
 	at := func(page int) string {

@@ -44,6 +44,7 @@ func TestList(t *testing.T) {
 		"?q=20261122T0617":                "RUNNING register-chaos",
 		"?q=nothing+of+the+kind":          "",
 		"?page=2":                         "",
+		"?page=9223372036854775807":       "",
 		"?scenario=calm&verdict=PASS":     "PASS calm",
 		"?scenario=calm&verdict=PASS&q=7": "PASS calm",
 	} {
