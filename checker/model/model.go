@@ -4,6 +4,7 @@
 package model
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -165,18 +166,18 @@ func Holds(v View, c *history.Compare) bool {
 }
 
 func held(kv *history.KV, c *history.Compare) bool {
-	var order int64 // only its sign counts
+	var order int
 	switch c.Target {
 	case "value":
-		order = int64(strings.Compare(kv.Value, c.Value))
+		order = strings.Compare(kv.Value, c.Value)
 	case "version":
-		order = kv.Version - c.Number
+		order = cmp.Compare(kv.Version, c.Number)
 	case "mod":
-		order = kv.Mod - c.Number
+		order = cmp.Compare(kv.Mod, c.Number)
 	case "create":
-		order = kv.Create - c.Number
+		order = cmp.Compare(kv.Create, c.Number)
 	case "lease":
-		order = kv.Lease - c.Number
+		order = cmp.Compare(kv.Lease, c.Number)
 	}
 	switch c.Op {
 	case "=":

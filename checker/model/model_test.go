@@ -1,6 +1,7 @@
 package model_test
 
 import (
+	"math"
 	"math/rand/v2"
 	"reflect"
 	"testing"
@@ -57,6 +58,9 @@ func TestCorners(t *testing.T) {
 	absentMod := history.Compare{Key: "x", Target: "mod", Op: "<", Number: 1}
 	if !model.Holds(s, &absentMod) {
 		t.Error("the modification of an absent key is zero")
+	}
+	if !model.Holds(s, &history.Compare{Key: "x", Target: "version", Op: ">", Number: math.MinInt64}) {
+		t.Error("a version isn't above the lowest number")
 	}
 	// The nested compare looks at the time before the transaction, and its read at the time after the write before it.
 	res := do(history.Request{Kind: history.Txn, Then: []history.Request{put("x", "1"), {Kind: history.Txn,
