@@ -130,18 +130,20 @@ func (s *system) dial(ctx context.Context, id history.NodeID) (cluster.Client, e
 	if !ok {
 		return nil, fmt.Errorf("dial %s: no such member", id)
 	}
-	return s.dialAt(ctx, id, n.endpoint, s.expect(id))
+	c, err := s.dials.dial(ctx, id, n.endpoint, s.expect(id))
+	if s.foreign && errors.Is(err, errOtherMember) {
+		err = fmt.Errorf("%w; %s may be a load balancer that has switched backends: set --endpoints to the members' own addresses", err, n.endpoint)
+	}
+	return c, err
 }
 
-func (s *system) dialAt(ctx context.Context, id history.NodeID, endpoint string, expect identity) (cluster.Client, error) {
-	c, err := s.dials.open(addressOf(endpoint), expect)
+// dial opens a client, and waits until the expected member answers.
+func (d *dialler) dial(ctx context.Context, id history.NodeID, endpoint string, expect identity) (cluster.Client, error) {
+	c, err := d.open(addressOf(endpoint), expect)
 	if err != nil {
 		return nil, err
 	}
 	if err := c.await(ctx); err != nil {
-		if s.foreign && errors.Is(err, errOtherMember) {
-			err = fmt.Errorf("%w; %s may be a load balancer that has switched backends: set --endpoints to the members' own addresses", err, endpoint)
-		}
 		return nil, errors.Join(fmt.Errorf("dial %s: %w", id, err), c.Close())
 	}
 	return c, nil

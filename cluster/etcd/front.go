@@ -100,7 +100,7 @@ func (s *system) dialProxy(ctx context.Context, id history.NodeID) (cluster.Clie
 	if !ok {
 		return nil, fmt.Errorf("dial %s: it has no proxy", id)
 	}
-	return s.dialAt(ctx, id, f.endpoint, s.expectProxied(id))
+	return s.dials.dial(ctx, id, f.endpoint, s.expectProxied(id))
 }
 
 // expectProxied identifies the member behind a proxy.

@@ -3,7 +3,6 @@ package etcd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -32,13 +31,6 @@ func join(ways map[history.NodeID]cluster.Way) (func(context.Context, history.No
 		if d == nil {
 			return nil, fmt.Errorf("dial %s: no such member", id)
 		}
-		c, err := d.open(addressOf(ways[id].Endpoint), identity{})
-		if err != nil {
-			return nil, err
-		}
-		if err := c.await(ctx); err != nil {
-			return nil, errors.Join(fmt.Errorf("dial %s: %w", id, err), c.Close())
-		}
-		return c, nil
+		return d.dial(ctx, id, ways[id].Endpoint, identity{})
 	}, nil
 }
