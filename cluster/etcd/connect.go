@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -57,10 +58,7 @@ func Connect(ctx context.Context, access Access, spec cluster.Spec) (*cluster.Cl
 func (a Access) dialler(secure bool) *dialler {
 	var certs *certificates
 	if secure {
-		certs = &certificates{client: a.TLS}
-		if a.TLS == nil {
-			certs.client = new(tls.Config)
-		}
+		certs = &certificates{client: cmp.Or(a.TLS, new(tls.Config))}
 	}
 	d := newDialler(certs)
 	if a.Prefix != "" {
@@ -75,7 +73,7 @@ func (s *system) admitted(a Access, secure bool) func(history.NodeID) (cluster.W
 	return func(id history.NodeID) (cluster.Way, error) {
 		way, err := s.reach(id)
 		if secure {
-			way.TLS = &cluster.TLSFiles{CA: a.Files.CA, Cert: a.Files.Cert, Key: a.Files.Key, SkipVerify: a.Files.SkipVerify}
+			way.TLS = new(cluster.TLSFiles(a.Files))
 		}
 		way.Prefix = a.Prefix
 		return way, err

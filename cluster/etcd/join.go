@@ -14,14 +14,11 @@ func join(ways map[history.NodeID]cluster.Way) (func(context.Context, history.No
 	diallers := map[history.NodeID]*dialler{}
 	var first *dialler
 	for id, way := range ways {
-		access := Access{User: way.User, Password: way.Password, Prefix: way.Prefix}
-		if way.TLS != nil {
-			var err error
-			if access.TLS, err = (Files{CA: way.TLS.CA, Cert: way.TLS.Cert, Key: way.TLS.Key, SkipVerify: way.TLS.SkipVerify}).Load(); err != nil {
-				return nil, err
-			}
+		config, err := loadTLS(way.TLS)
+		if err != nil {
+			return nil, err
 		}
-		d := access.dialler(way.TLS != nil)
+		d := Access{TLS: config, User: way.User, Password: way.Password, Prefix: way.Prefix}.dialler(way.TLS != nil)
 		first = cmp.Or(first, d)
 		d.keys = first.keys // one login for each member and user
 		diallers[id] = d

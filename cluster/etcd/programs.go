@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"os"
@@ -89,16 +90,16 @@ func (c *otherClient) Do(ctx context.Context, r history.Request) history.Result 
 
 func (c *otherClient) Close() error { return c.close() }
 
-// filesOf are the files that a client program was given.
-func filesOf(t clients.Target) Files {
-	if t.TLS == nil {
-		return Files{}
+// loadTLS reads the files that another process was given. It returns nil if there are none.
+func loadTLS(files *cluster.TLSFiles) (*tls.Config, error) {
+	if files == nil {
+		return nil, nil
 	}
-	return Files{CA: t.TLS.CA, Cert: t.TLS.Cert, Key: t.TLS.Key, SkipVerify: t.TLS.SkipVerify}
+	return Files(*files).Load()
 }
 
 func newClientV3(t clients.Target) (*clientv3.Client, error) {
-	config, err := filesOf(t).Load()
+	config, err := loadTLS(t.TLS)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +117,7 @@ func openClientV3(t clients.Target, _ []string) (cluster.Client, error) {
 }
 
 func openGateway(t clients.Target, _ []string) (cluster.Client, error) {
-	config, err := filesOf(t).Load()
+	config, err := loadTLS(t.TLS)
 	if err != nil {
 		return nil, err
 	}
