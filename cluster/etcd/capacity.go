@@ -58,11 +58,7 @@ func (c *capacities) fromMetrics(ctx context.Context, id history.NodeID) cluster
 	if first, ok := c.first.Load(id); ok && (!c.system.reserved || first.(cluster.Capacity).DBBytes == 0) {
 		return first.(cluster.Capacity)
 	}
-	var m metrics
-	if body, err := c.system.dials.get(ctx, c.system.nodes[id].endpoint, "metrics"); err == nil {
-		defer body.Close()
-		m, _ = readMetrics(body) // what couldn't be read stays unknown
-	}
+	m, _ := c.system.scrape(ctx, addressOf(c.system.nodes[id].endpoint), capacityTimeout) // what couldn't be read stays unknown
 	c.first.LoadOrStore(id, m.capacity)
 	return m.capacity
 }

@@ -161,25 +161,16 @@ func (s *system) lost(ctx context.Context) error {
 
 // release asks a member for its version over HTTP, which needs no permission; "" = unknown.
 func (d *dialler) release(ctx context.Context, endpoint string) string {
-	body, err := d.get(ctx, endpoint, "version")
+	response, err := d.getter(addressOf(endpoint))(ctx, "version")
 	if err != nil {
 		return ""
 	}
-	defer body.Close()
+	defer response.Body.Close()
 	var version struct {
 		Server string `json:"etcdserver"`
 	}
-	if json.NewDecoder(io.LimitReader(body, 4096)).Decode(&version) != nil {
+	if json.NewDecoder(io.LimitReader(response.Body, 4096)).Decode(&version) != nil {
 		return ""
 	}
 	return version.Server
-}
-
-// get fetches a page from a member's client port.
-func (d *dialler) get(ctx context.Context, endpoint, page string) (io.ReadCloser, error) {
-	response, err := d.getter(addressOf(endpoint))(ctx, page)
-	if err != nil {
-		return nil, err
-	}
-	return response.Body, nil
 }

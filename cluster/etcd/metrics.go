@@ -49,7 +49,7 @@ func (s *system) usage(ctx context.Context, id history.NodeID) history.Usage {
 	if err != nil || proc.State() != "running" {
 		return used
 	}
-	now, err := s.scrape(ctx, n.toClient)
+	now, err := s.scrape(ctx, n.toClient, metricsTimeout)
 	if err != nil {
 		return used
 	}
@@ -65,7 +65,7 @@ func (s *system) reportedUsage(ctx context.Context, id history.NodeID) history.U
 	if n.balanced { // each request may reach another member
 		return history.Usage{}
 	}
-	now, err := s.scrape(ctx, addressOf(n.endpoint))
+	now, err := s.scrape(ctx, addressOf(n.endpoint), metricsTimeout)
 	if err != nil || now.fsync.sum == 0 { // a proxy has metrics of its own, but no log
 		return history.Usage{}
 	}
@@ -87,8 +87,8 @@ func (n *node) addMetrics(used history.Usage, now metrics) history.Usage {
 }
 
 // scrape asks a member for its metrics, and bypasses the links for that.
-func (s *system) scrape(ctx context.Context, member address) (metrics, error) {
-	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
+func (s *system) scrape(ctx context.Context, member address, timeout time.Duration) (metrics, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	response, err := s.dials.getter(member)(ctx, "metrics")
 	if err != nil {
