@@ -332,7 +332,7 @@ func (s *system) cluster() *cluster.Cluster {
 		c.Files, c.Upkeep = fileLever{s}, upkeep{s}
 	}
 	if s.spec.Snapshots && s.group.FilesInPlace() {
-		c.Snapshots = snapshots{s, s.tool}
+		c.Snapshots = snapshots{s}
 	}
 	if len(s.programs) > 1 {
 		c.Releases = upgrades{s}

@@ -63,7 +63,7 @@ func (s *system) seed(ctx context.Context) error {
 	place := s.placer(ctx)
 	var done atomic.Int64
 	s.spec.Preparing("copying", 0, int64(len(s.order)))
-	err := snapshots{s: s}.each(func(i int, n *node) error {
+	err := snapshots{s}.each(func(i int, n *node) error {
 		data := filepath.Join(n.Dir, dataName)
 		if err := os.RemoveAll(data); err != nil {
 			return err
@@ -101,7 +101,7 @@ func (s *system) placer(ctx context.Context) func(place int, n *node, data strin
 		moves[s.peerURL(id)] = s.peerURL(id)
 	}
 	return func(_ int, n *node, data string) error {
-		if err := (snapshots{s, s.tool}).restore(ctx, n, s.backup.path, s.backup.flags...); err != nil || !s.rehearses() {
+		if err := (snapshots{s}).restore(ctx, n, s.backup.path, s.backup.flags...); err != nil || !s.rehearses() {
 			return err
 		}
 		return member.AdaptDatabase(member.DatabaseIn(data), moves)
@@ -174,7 +174,7 @@ func (s *system) contentsOf(ctx context.Context, id history.NodeID) (*member.Con
 	defer cancel()
 	file := filepath.Join(s.spec.NodesDir(), snapshotName)
 	defer os.Remove(file)
-	if err := (snapshots{s: s}).save(ctx, id, file); err != nil {
+	if err := (snapshots{s}).save(ctx, id, file); err != nil {
 		return nil, err
 	}
 	return member.ReadContents(file, s.marker())

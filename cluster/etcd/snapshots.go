@@ -22,10 +22,7 @@ import (
 )
 
 // snapshots is the cluster.Snapshots lever. It uses the release's own program to restore snapshots.
-type snapshots struct {
-	s    *system
-	tool string
-}
+type snapshots struct{ s *system }
 
 // snapshotName is the file for a snapshot while it is used, in the folder of all members.
 const snapshotName = "snapshot.db"
@@ -142,7 +139,7 @@ func (x snapshots) quiet(ctx context.Context, leader history.NodeID) (last histo
 
 // save writes a snapshot of a member's database to a file.
 func (x snapshots) save(ctx context.Context, id history.NodeID, path string) error {
-	return admin{x.s}.do(ctx, id, "save a snapshot of", func(conn *grpc.ClientConn) error {
+	return admin(x).do(ctx, id, "save a snapshot of", func(conn *grpc.ClientConn) error {
 		stream, err := pb.NewMaintenanceClient(conn).Snapshot(ctx, &pb.SnapshotRequest{})
 		if err != nil {
 			return err
@@ -176,7 +173,7 @@ func (x snapshots) restore(ctx context.Context, n *node, file string, flags ...s
 		"--initial-cluster", x.s.initialCluster(), "--initial-cluster-token", x.s.token, "--initial-advertise-peer-urls", x.s.peerURL(n.id)}
 	server := x.s.programs[0]
 	env := append([]string{"ETCDCTL_API=3"}, server.env...)
-	if _, err := server.tools.Run(ctx, machine.Command{Path: x.tool, Args: append(args, flags...), Env: env}); err != nil {
+	if _, err := server.tools.Run(ctx, machine.Command{Path: x.s.tool, Args: append(args, flags...), Env: env}); err != nil {
 		reason, more, _ := strings.Cut(err.Error(), "\n")
 		tail := strings.FieldsFunc(more, func(r rune) bool { return r == '\n' })
 		if x.s.private() {
