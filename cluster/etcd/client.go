@@ -176,12 +176,8 @@ func (c *client) keepAlive(ctx context.Context, lease int64) (*pb.LeaseKeepAlive
 	if err != nil {
 		return nil, err
 	}
-	var response *pb.LeaseKeepAliveResponse
-	if err = stream.Send(&pb.LeaseKeepAliveRequest{ID: lease}); err != nil {
-		_, err = stream.Recv() // Recv returns the reason; Send only returns that the stream has ended
-	} else {
-		response, err = stream.Recv()
-	}
+	_ = stream.Send(&pb.LeaseKeepAliveRequest{ID: lease}) // Recv returns the reason; Send only returns that the stream has ended
+	response, err := stream.Recv()
 	c.who(ctx).ended(err)
 	return response, err
 }
