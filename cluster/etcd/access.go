@@ -37,11 +37,9 @@ func (a Access) addresses() (addrs []string, secure bool, err error) {
 	return dialer.ParseEndpoints(a.Endpoints, a.TLS != nil)
 }
 
-const socketScheme = dialer.SocketScheme
-
 // addressOf returns the address of an endpoint: host:port, or unix://path.
 func addressOf(endpoint string) address {
-	if path, ok := strings.CutPrefix(endpoint, socketScheme); ok {
+	if path, ok := strings.CutPrefix(endpoint, dialer.SocketScheme); ok {
 		return address{"unix", path}
 	}
 	return address{"tcp", endpoint}

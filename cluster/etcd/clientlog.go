@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"io"
 	"sync"
 
@@ -28,11 +29,8 @@ var installClientLog = sync.OnceFunc(func() {
 })
 
 func logClients(w io.Writer) {
-	if w == nil {
-		w = io.Discard
-	}
 	theClientLog.mu.Lock()
-	theClientLog.w = w
+	theClientLog.w = cmp.Or(w, io.Discard)
 	theClientLog.mu.Unlock()
 	installClientLog()
 }

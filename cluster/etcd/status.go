@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -41,16 +39,12 @@ func (s *system) status(ctx context.Context, id history.NodeID) history.Status {
 	if err != nil || s.expect(id).check(headerOf(response.Header)) != nil {
 		return report
 	}
-	fill(&report, (*pb.StatusResponse)(response), s.name(response.Leader))
-	return report
-}
-
-func fill(report *history.Status, r *pb.StatusResponse, leader history.NodeID) {
 	report.Up = true
-	report.Member = r.GetHeader().GetMemberId()
-	report.Leader = leader
-	report.Term, report.Index, report.Applied = r.GetRaftTerm(), r.GetRaftIndex(), r.GetRaftAppliedIndex()
-	report.Revision, report.DBBytes, report.Errors = r.GetHeader().GetRevision(), r.GetDbSize(), r.GetErrors()
+	report.Member = response.Header.GetMemberId()
+	report.Leader = s.name(response.Leader)
+	report.Term, report.Index, report.Applied = response.RaftTerm, response.RaftIndex, response.RaftAppliedIndex
+	report.Revision, report.DBBytes, report.Errors = response.Header.GetRevision(), response.DbSize, response.Errors
+	return report
 }
 
 // name returns the node with the member ID, or "".
