@@ -83,7 +83,7 @@ func (r *system) joinStep(id history.NodeID) func(context.Context) error {
 	p, askedAt := r.probes[id], int64(0)
 	return func(ctx context.Context) (err error) {
 		if start := p.starts.Load(); start != askedAt {
-			leader, _ := r.findLeader(ctx) // before the setup, there may be none
+			leader := r.survey(ctx).leader // before the setup, there may be none
 			if leader == "" || leader == id {
 				leader = r.addresses.all[0].id
 			}

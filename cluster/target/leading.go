@@ -57,14 +57,6 @@ func (r *system) claimsLead(ctx context.Context, p *prober, said cluster.Reply) 
 // lists reports whether the leader names a member as part of the cluster.
 func (s survey) lists(id history.NodeID) bool { return slices.Contains(s.said[s.leader].Members, id) }
 
-// findLeader returns the member that says that it leads, in the highest term.
-func (r *system) findLeader(ctx context.Context) (history.NodeID, error) {
-	if leader := r.survey(ctx).leader; leader != "" {
-		return leader, nil
-	}
-	return "", errNoLeader
-}
-
 // depose tries to make another member the leader, for stores whose leader refuses to remove itself. Without a request for that, it pauses
 // the leader for about an election.
 func (o operator) depose(ctx context.Context, s survey) {
@@ -82,10 +74,8 @@ func (o operator) depose(ctx context.Context, s survey) {
 	}
 	waiting, cancel := context.WithTimeout(ctx, elections*o.tempo())
 	defer cancel()
-	_ = retry(waiting, func() error { // the caller sees whether it has worked
-		_, err := o.findLeader(waiting)
-		return err
-	})
+	replaced := func() bool { return o.survey(waiting).leader != "" }
+	_ = sleep.Until(waiting, retryPause, replaced)           // the caller sees whether it has worked
 	_ = o.group.Resume(context.WithoutCancel(ctx), s.leader) // a fault may have killed it
 }
 
