@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,10 +82,7 @@ func (o operator) depose(ctx context.Context, s survey) {
 
 // tempo returns the unit of the driver's waits.
 func (r *system) tempo() time.Duration {
-	if r.spec.Election > 0 {
-		return history.Tempo(r.spec.Election)
-	}
-	return history.Tempo(r.Election)
+	return history.Tempo(cmp.Or(r.spec.Election, r.Election))
 }
 
 // These limits end a change of the members that can't succeed. They are multiples of history.Tempo.
