@@ -37,9 +37,7 @@ func (r *system) assembleUnderFaults(ctx context.Context) error {
 		striking.Go(func() {
 			r.spec.Forming(ctx, c)
 			r.disturbed.Store(false)
-			if sleep.For(forming, settlePatience*r.tempo()) != nil {
-				return
-			}
+			_ = sleep.For(forming, settlePatience*r.tempo())
 			giveUp()
 		})
 	})
