@@ -34,7 +34,7 @@ var greyLeader = Fault{
 	Levers: []Lever{Processes, Links}, Least: 3, Target: at("leader"),
 	Effects: does(history.Slows, history.CutsLinks, history.Isolates, history.Freezes),
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		plan := planGrey(hit, millisecond(c))
+		plan := planGrey(hit, cmp.Or(c.ElectionTimeout, time.Second)/1000)
 		return plan.heal(c), plan.inject(ctx, c)
 	},
 	Verify: func(ctx context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
@@ -42,14 +42,6 @@ var greyLeader = Fault{
 		held, full := stuck(c.Network, linksOf(hit))
 		return paused + "; " + held, ok && full
 	},
-}
-
-// millisecond returns a thousandth of the cluster's election timeout.
-func millisecond(c *cluster.Cluster) time.Duration {
-	if c.ElectionTimeout == 0 {
-		return time.Millisecond
-	}
-	return c.ElectionTimeout / 1000
 }
 
 // slowCut delays a link from the start and cuts it later.
@@ -67,6 +59,7 @@ type greyPlan struct {
 	gaps     []time.Duration // before each release
 }
 
+// planGrey draws the course of the fault. ms is a thousandth of the election timeout.
 func planGrey(hit Hit, ms time.Duration) greyPlan {
 	rng := rand.New(rand.NewPCG(hit.Seed, 1))
 	within := func(n int) time.Duration { return time.Duration(rng.IntN(n+1)) * ms }
