@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -105,16 +105,12 @@ func fastestRead(ctx context.Context, c *cluster.Cluster, node history.NodeID) (
 	}
 	defer client.Close()
 	took, errs := make([]time.Duration, delayReads), make([]error, delayReads)
-	var wg sync.WaitGroup
-	for i := range delayReads {
-		wg.Go(func() {
-			start := time.Now()
-			res := client.Do(ctx, history.Request{Kind: history.Get, Key: "nemesis"})
-			if took[i] = time.Since(start); res.Outcome != history.OK {
-				errs[i] = fmt.Errorf("read at %s: %s", node, res.Error)
-			}
-		})
-	}
-	wg.Wait()
+	parallel.Do(took, func(i int, _ time.Duration) {
+		start := time.Now()
+		res := client.Do(ctx, history.Request{Kind: history.Get, Key: "nemesis"})
+		if took[i] = time.Since(start); res.Outcome != history.OK {
+			errs[i] = fmt.Errorf("read at %s: %s", node, res.Error)
+		}
+	})
 	return slices.Min(took), errors.Join(errs...)
 }
