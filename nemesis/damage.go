@@ -121,20 +121,17 @@ func noticing(c *cluster.Cluster, hit Hit) Heal {
 func awaitAgreement(ctx context.Context, c *cluster.Cluster, nodes []history.NodeID) {
 	ctx, cancel := context.WithTimeout(ctx, noticeTime)
 	defer cancel()
-	for {
-		if leader, term := findLeader(ctx, c); slices.Contains(nodes, leader) {
-			committed := c.Status(ctx, leader).Index
-			if sleep.For(ctx, askEvery) == nil && !slices.ContainsFunc(nodes, func(n history.NodeID) bool {
-				s := c.Status(ctx, n)
-				return !s.Up || s.Leader != leader || s.Term != term || s.Index < committed
-			}) {
-				return
-			}
+	_ = sleep.Until(ctx, askEvery, func() bool {
+		leader, term := findLeader(ctx, c)
+		if !slices.Contains(nodes, leader) {
+			return false
 		}
-		if sleep.For(ctx, askEvery) != nil {
-			return
-		}
-	}
+		committed := c.Status(ctx, leader).Index
+		return sleep.For(ctx, askEvery) == nil && !slices.ContainsFunc(nodes, func(n history.NodeID) bool {
+			s := c.Status(ctx, n)
+			return !s.Up || s.Leader != leader || s.Term != term || s.Index < committed
+		})
+	})
 }
 
 // follows waits until a member has all changes up to a revision, and reports whether it does before its process or ctx ends.
