@@ -68,7 +68,7 @@ type arrival struct {
 func newCourse(s Script, c *cluster.Cluster, ask Ask, hit Hit) *course {
 	x := &course{script: s, c: c, ask: ask, work: make(chan *instruction, 1), members: map[string]history.NodeID{"L": hit.Leader}, values: map[string]string{},
 		terms: map[string]uint64{}, held: map[link][]arrival{}, limits: map[link]int64{}, stopped: map[history.NodeID]string{}}
-	for i, id := range slices.DeleteFunc(slices.Clone(c.Nodes), func(id history.NodeID) bool { return id == hit.Leader }) {
+	for i, id := range others(c.Nodes, []history.NodeID{hit.Leader}) {
 		x.members[fmt.Sprintf("F%d", i+1)] = id
 	}
 	return x

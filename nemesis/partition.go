@@ -137,7 +137,7 @@ func cuts(hit Hit) []link {
 	case majoritiesRing:
 		return ring(nodes, rng)
 	case bridge:
-		rest := slices.DeleteFunc(slices.Clone(nodes), func(n history.NodeID) bool { return n == hit.Nodes[0] })
+		rest := others(nodes, hit.Nodes[:1])
 		rng.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 		half := rest[:len(rest)/2]
 		return between(rest, func(from, to history.NodeID) bool {

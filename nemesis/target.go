@@ -133,7 +133,7 @@ func (t Target) pickRoles(rng *rand.Rand, leader history.NodeID, up []history.No
 	if len(picked) == t.listed() {
 		return picked, nil
 	}
-	followers := slices.DeleteFunc(slices.Clone(up), func(n history.NodeID) bool { return n == leader })
+	followers := others(up, []history.NodeID{leader})
 	if followers, err = choose(rng, followers, t.listed()-len(picked), t); err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ var lostQuorum = Fault{
 		var lost []history.NodeID
 		again := restarting(c, Hit{Nodes: c.Nodes})
 		last, err := fromLeader(ctx, c, func(leader history.NodeID) error {
-			lost = slices.DeleteFunc(slices.Clone(c.Nodes), func(n history.NodeID) bool { return n == leader })
+			lost = others(c.Nodes, []history.NodeID{leader})
 			if err := each(lost, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
 				return err
 			}
