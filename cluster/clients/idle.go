@@ -17,11 +17,7 @@ type idle struct {
 }
 
 // lent is a client that goes back when it is closed.
-type lent struct {
-	*client
-	node history.NodeID
-	to   *idle
-}
+type lent struct{ *client }
 
 // LeastFinalTimeout is the least time that a final read gets, however impatient the clients of the load are.
 const LeastFinalTimeout = 2 * time.Second
@@ -42,24 +38,25 @@ func (c *Pool) lend(ctx context.Context, node history.NodeID) (*lent, error) {
 	if n := len(waiting); n > 0 {
 		defer c.idle.mu.Unlock()
 		c.idle.clients[node] = waiting[:n-1]
-		return &lent{waiting[n-1], node, &c.idle}, nil
+		return &lent{waiting[n-1]}, nil
 	}
 	c.idle.mu.Unlock()
 	client, err := c.dial(ctx, node, c.Program.Best, max(c.Timeout, LeastFinalTimeout), false)
 	if err != nil {
 		return nil, err
 	}
-	return &lent{client, node, &c.idle}, nil
+	return &lent{client}, nil
 }
 
 // Close implements cluster.Client.
 func (l *lent) Close() error {
-	l.to.mu.Lock()
-	defer l.to.mu.Unlock()
-	if l.to.clients == nil {
-		l.to.clients = map[history.NodeID][]*client{}
+	to, node := &l.pool.idle, l.target.Node
+	to.mu.Lock()
+	defer to.mu.Unlock()
+	if to.clients == nil {
+		to.clients = map[history.NodeID][]*client{}
 	}
-	l.to.clients[l.node] = append(l.to.clients[l.node], l.client)
+	to.clients[node] = append(to.clients[node], l.client)
 	return nil
 }
 
