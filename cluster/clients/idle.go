@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // idle keeps programs that use the store in its strictest way for the next caller, because starting one takes a while.
@@ -64,15 +65,10 @@ func (l *lent) Close() error {
 func (c *Pool) CloseIdle() {
 	c.idle.mu.Lock()
 	defer c.idle.mu.Unlock()
-	var closing sync.WaitGroup
+	var all []*client
 	for _, clients := range c.idle.clients {
-		for _, client := range clients {
-			closing.Go(func() { client.Close() })
-		}
+		all = append(all, clients...)
 	}
-	for _, client := range c.idle.asked {
-		closing.Go(func() { client.Close() })
-	}
-	closing.Wait()
+	parallel.Do(append(all, c.idle.asked...), func(_ int, client *client) { client.Close() })
 	c.idle.clients, c.idle.asked = nil, nil
 }
