@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // ErrPowerCuts is the error for a Spec.Written, which only works on the harness's machine.
@@ -33,13 +34,11 @@ func OpenSite(ctx context.Context, spec cluster.Spec) (*cluster.Site, error) {
 // Connect returns a site of machines that dial opens by their number: first those for members, all at once, and then the spare ones,
 // each when a load generator needs it. Without spare ones, generators take turns on the members' machines.
 func Connect(ctx context.Context, used, spare int, dial func(context.Context, int) (cluster.Outpost, error)) (*cluster.Site, error) {
-	all := make([]connection, used+spare)
-	errs := make([]error, used)
-	var dialing sync.WaitGroup
-	for i := range used {
-		dialing.Go(func() { _, errs[i] = all[i].open(ctx, i, dial) })
+	all, errs := make([]*connection, used+spare), make([]error, used)
+	for i := range all {
+		all[i] = new(connection)
 	}
-	dialing.Wait()
+	parallel.Do(all[:used], func(i int, c *connection) { _, errs[i] = c.open(ctx, i, dial) })
 	if err := errors.Join(errs...); err != nil {
 		return nil, errors.Join(err, closeAll(all))
 	}
@@ -71,18 +70,12 @@ func (c *connection) open(ctx context.Context, i int, dial func(context.Context,
 }
 
 // closeAll closes all at the same time, because each host that doesn't answer takes closeTimeout.
-func closeAll(all []connection) error {
-	errs := make([]error, len(all))
-	var closing sync.WaitGroup
-	for i := range all {
-		c := &all[i]
-		closing.Go(func() {
-			c.once.Do(func() { c.err = errLost }) // which waits for a dial that has begun
-			if c.err == nil {
-				errs[i] = c.machine.Close()
-			}
-		})
-	}
-	closing.Wait()
-	return errors.Join(errs...)
+func closeAll(all []*connection) error {
+	return parallel.Try(all, func(c *connection) error {
+		c.once.Do(func() { c.err = errLost }) // which waits for a dial that has begun
+		if c.err != nil {
+			return nil
+		}
+		return c.machine.Close()
+	})
 }
