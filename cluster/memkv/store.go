@@ -48,21 +48,16 @@ func (s *store) seal() {
 
 // at returns the key's pair at a revision.
 func (s *store) at(key string, revision int64) (history.KV, bool) {
-	v := s.versionAt(key, revision)
-	if v == nil || v.gone {
-		return history.KV{}, false
-	}
-	return v.KV, true
-}
-
-func (s *store) versionAt(key string, revision int64) *version {
-	all := s.versions[key]
-	for i := len(all) - 1; i >= 0; i-- {
-		if all[i].Mod <= revision {
-			return &all[i]
+	for _, v := range slices.Backward(s.versions[key]) {
+		switch {
+		case v.Mod > revision:
+		case v.gone:
+			return history.KV{}, false
+		default:
+			return v.KV, true
 		}
 	}
-	return nil
+	return history.KV{}, false
 }
 
 // within returns the keys of a range, in order, even if they don't exist at present.
@@ -88,13 +83,13 @@ func (s *store) forget(key string) {
 	}
 }
 
-func (s *store) add(v version, event history.Event) {
+func (s *store) add(v version) {
 	if _, ok := s.versions[v.Key]; !ok {
 		i := sort.SearchStrings(s.keys, v.Key)
 		s.keys = slices.Insert(s.keys, i, v.Key)
 	}
 	s.versions[v.Key] = append(s.versions[v.Key], v)
-	s.open = append(s.open, event)
+	s.open = append(s.open, history.Event{Delete: v.gone, KV: v.KV})
 }
 
 // put writes a key in the current revision and returns the previous pair, if there is one.
@@ -107,7 +102,7 @@ func (s *store) put(key, value string, lease int64) (replaced []history.KV) {
 		s.detach(prev)
 	}
 	s.attach(kv)
-	s.add(version{KV: kv}, history.Event{KV: kv})
+	s.add(version{KV: kv})
 	return replaced
 }
 
@@ -121,8 +116,7 @@ func (s *store) remove(key, end string) (prev []history.KV) {
 		}
 		prev = append(prev, kv)
 		s.detach(kv)
-		s.add(version{KV: history.KV{Key: k, Mod: revision}, gone: true},
-			history.Event{Delete: true, KV: history.KV{Key: k, Mod: revision}})
+		s.add(version{KV: history.KV{Key: k, Mod: revision}, gone: true})
 	}
 	return prev
 }
