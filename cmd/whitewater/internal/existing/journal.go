@@ -118,10 +118,5 @@ func (j *journal) seal(ctx context.Context) error {
 	j.mu.Lock()
 	j.refusal, j.known = errors.New("the cleanup has started"), nil
 	j.mu.Unlock()
-	for j.pending.Load() > 0 {
-		if err := sleep.For(ctx, 10*time.Millisecond); err != nil {
-			return err
-		}
-	}
-	return nil
+	return sleep.Until(ctx, 10*time.Millisecond, func() bool { return j.pending.Load() == 0 })
 }
