@@ -28,42 +28,42 @@ type entry struct {
 
 // catalogs are what can be listed, each from the table that the program itself uses.
 var catalogs = []struct {
-	name, doc string
-	entries   func() ([]entry, error)
+	name    string
+	entries func() ([]entry, error)
 }{
-	{"scenarios", "built-in scenarios, including the catalog of claims", scenarioEntries},
-	{"workloads", "workloads that clients can run", func() (all []entry, _ error) {
+	{"scenarios", scenarioEntries},
+	{"workloads", func() (all []entry, _ error) {
 		for _, w := range workloads.All {
 			all = append(all, entry{Name: w.Name, Doc: w.Doc})
 		}
 		return all, nil
 	}},
-	{"faults", "faults that can be injected", func() (all []entry, _ error) {
+	{"faults", func() (all []entry, _ error) {
 		for _, f := range nemesis.All {
 			all = append(all, entry{Name: f.Name, Doc: f.Doc})
 		}
 		return all, nil
 	}},
-	{"checks", "correctness checks, and what each one verifies", func() (all []entry, _ error) {
+	{"checks", func() (all []entry, _ error) {
 		for _, c := range checker.All {
 			all = append(all, entry{Name: c.Name, Doc: c.Doc})
 		}
 		return all, nil
 	}},
-	{"targets", "stores that can be tested", func() (all []entry, _ error) {
+	{"targets", func() (all []entry, _ error) {
 		for _, d := range drivers.All {
 			all = append(all, entry{Name: d.Name, Doc: d.Doc})
 		}
 		return all, nil
 	}},
-	{"clients", "built-in clients; you can also use your own client program", func() (all []entry, _ error) {
+	{"clients", func() (all []entry, _ error) {
 		all = append(all, entry{Name: runner.OwnClient, Doc: "Whitewater's own client, the default: it sends every request exactly once"})
 		for _, c := range etcd.ClientPrograms {
 			all = append(all, entry{Name: c.Name, Doc: c.Doc})
 		}
 		return all, nil
 	}},
-	{"metrics", "metrics that claims can use", func() (all []entry, _ error) {
+	{"metrics", func() (all []entry, _ error) {
 		for _, m := range claims.Metrics {
 			name := m.Name
 			if m.PerOp {
