@@ -187,13 +187,9 @@ func (a *app) github(o *outputs, s *reports.Summary) error {
 	return a.tellGitHub(s)
 }
 
-func (a *app) tellGitHub(s *reports.Summary) (all error) {
-	if path := a.getenv("GITHUB_STEP_SUMMARY"); path != "" {
-		all = errors.Join(all, appendTo(path, func(f *os.File) error { return ci.WriteMarkdown(f, s) }))
-	}
-	if path := a.getenv("GITHUB_OUTPUT"); path != "" {
-		all = errors.Join(all, appendTo(path, func(f *os.File) error { return ci.WriteOutputs(f, s) }))
-	}
+func (a *app) tellGitHub(s *reports.Summary) error {
+	all := a.appendTo("GITHUB_STEP_SUMMARY", func(w io.Writer) error { return ci.WriteMarkdown(w, s) })
+	all = errors.Join(all, a.appendTo("GITHUB_OUTPUT", func(w io.Writer) error { return ci.WriteOutputs(w, s) }))
 	// Workflow commands are read from both streams; stdout is the result's.
 	all = errors.Join(all, ci.WriteAnnotations(a.commands, s))
 	if all != nil {
@@ -202,7 +198,12 @@ func (a *app) tellGitHub(s *reports.Summary) (all error) {
 	return nil
 }
 
-func appendTo(path string, write func(*os.File) error) error {
+// appendTo adds to the file that an environment variable names, if it is set.
+func (a *app) appendTo(variable string, write func(io.Writer) error) error {
+	path := a.getenv(variable)
+	if path == "" {
+		return nil
+	}
 	f, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return err

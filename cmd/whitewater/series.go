@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 
@@ -56,22 +55,18 @@ type several interface {
 }
 
 // githubSeries writes a GitHub workflow's step summary, outputs, and annotations.
-func (a *app) githubSeries(flags *outputs, s several, o campaign.Outcome) (all error) {
+func (a *app) githubSeries(flags *outputs, s several, o campaign.Outcome) error {
 	if a.getenv("GITHUB_ACTIONS") != "true" || *flags.noGitHub {
 		return nil
 	}
-	if path := a.getenv("GITHUB_STEP_SUMMARY"); path != "" {
-		all = appendTo(path, func(f *os.File) error { return o.Write(f, "markdown") })
-	}
-	if path := a.getenv("GITHUB_OUTPUT"); path != "" {
-		all = errors.Join(all, appendTo(path, func(f *os.File) error {
-			_, err := fmt.Fprintf(f, "verdict=%s\nexit-code=%d\n", strings.ToLower(reports.Word(o.Exit)), o.Exit)
-			if paged, is := s.(interface{ Report() string }); is && err == nil {
-				_, err = fmt.Fprintf(f, "report=%s\n", escape.Terminal(paged.Report()))
-			}
-			return err
-		}))
-	}
+	all := a.appendTo("GITHUB_STEP_SUMMARY", func(w io.Writer) error { return o.Write(w, "markdown") })
+	all = errors.Join(all, a.appendTo("GITHUB_OUTPUT", func(w io.Writer) error {
+		_, err := fmt.Fprintf(w, "verdict=%s\nexit-code=%d\n", strings.ToLower(reports.Word(o.Exit)), o.Exit)
+		if paged, is := s.(interface{ Report() string }); is && err == nil {
+			_, err = fmt.Fprintf(w, "report=%s\n", escape.Terminal(paged.Report()))
+		}
+		return err
+	}))
 	if reviewed, is := s.(interface{ Remarks() []ci.Remark }); is {
 		all = errors.Join(all, ci.WriteRemarks(a.commands, reviewed.Remarks()))
 	}
