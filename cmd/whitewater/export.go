@@ -87,17 +87,12 @@ func exportCommand(a *app) *cobra.Command {
 
 // history is a run's, or that of a file of Whitewater's or another tool's.
 func (a *app) history(ctx context.Context, root string, args []string, foreign *foreignFlags) (*history.Stream, error) {
-	if len(args) == 1 {
-		h, ok, err := a.foreign(args[0], foreign)
-		if err != nil {
-			return nil, err
-		}
-		if ok {
-			return h.Stream(), nil
-		}
+	h, ok, err := a.foreign(args, foreign)
+	if err != nil {
+		return nil, err
 	}
-	if len(args) == 0 {
-		a.notes(foreign.unused())
+	if ok {
+		return h.Stream(), nil
 	}
 	run, err := a.open(root, args)
 	if err != nil {

@@ -80,10 +80,14 @@ func (f *foreignFlags) unused() (notes []string) {
 const foreignBytes = 512 << 20
 
 // foreign reads a history that another tool recorded: a file, also a packed one, the folder of a Jepsen test, or that of
-// a report of etcd's robustness tests. It is false if the name is none of these.
-func (a *app) foreign(name string, flags *foreignFlags) (*history.History, bool, error) {
+// a report of etcd's robustness tests. It is false if the command has no argument, or one that is none of these.
+func (a *app) foreign(args []string, flags *foreignFlags) (*history.History, bool, error) {
 	unused := flags.unused()
 	defer func() { a.notes(unused) }()
+	if len(args) == 0 {
+		return nil, false, nil
+	}
+	name := args[0]
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil, false, nil // perhaps a run's ID

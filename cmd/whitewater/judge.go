@@ -71,27 +71,22 @@ type checking struct {
 
 // check judges a stored run, or a history that another tool recorded.
 func (a *app) check(ctx context.Context, root string, args []string, flags *overrides, foreign *foreignFlags, how checking) (*reports.Summary, error) {
-	if len(args) == 1 {
-		h, ok, err := a.foreign(args[0], foreign)
-		if err != nil {
+	h, ok, err := a.foreign(args, foreign)
+	if err != nil {
+		return nil, err
+	}
+	if ok && how.powerCuts {
+		return nil, usagef("--power-cuts needs a run that has recorded its members' file operations, and %s is only a history", args[0])
+	}
+	if ok {
+		s := scenarios.Default()
+		if err := flags.apply(s, false); err != nil {
 			return nil, err
 		}
-		if ok && how.powerCuts {
-			return nil, usagef("--power-cuts needs a run that has recorded its members' file operations, and %s is only a history", args[0])
-		}
-		if ok {
-			s := scenarios.Default()
-			if err := flags.apply(s, false); err != nil {
-				return nil, err
-			}
-			how.choose(s)
-			commands := followup.CheckCommands(escape.Shell(args[0]), scenarios.Default(), s)
-			commands.Check = append(commands.Check, foreign.given()...)
-			return a.checkForeign(ctx, h, s, how.allow, commands)
-		}
-	}
-	if len(args) == 0 {
-		a.notes(foreign.unused())
+		how.choose(s)
+		commands := followup.CheckCommands(escape.Shell(args[0]), scenarios.Default(), s)
+		commands.Check = append(commands.Check, foreign.given()...)
+		return a.checkForeign(ctx, h, s, how.allow, commands)
 	}
 	run, err := a.open(root, args)
 	if err != nil {
