@@ -155,14 +155,13 @@ func (r *Reducer) redraw(patience int, draw func(misses int) (Case, bool)) {
 // race runs each candidate once, until one fails. It reports whether that one has become the best case.
 func (r *Reducer) race(candidates []Case) bool {
 	c, seen, result := r.firstFailure(candidates)
-	switch {
-	case seen == nil:
-		return false
-	case r.Confirm && r.expected >= minRateToConfirm:
-		return r.confirm(c)
+	if seen != nil && r.Confirm && r.expected >= minRateToConfirm {
+		c, seen, result = r.firstFailure(r.confirmations(c))
 	}
-	r.adopt(c, seen, result)
-	return true
+	if seen != nil {
+		r.adopt(c, seen, result)
+	}
+	return seen != nil
 }
 
 func (r *Reducer) firstFailure(candidates []Case) (Case, *symptom.Symptom, campaign.Result) {
@@ -189,17 +188,13 @@ func (r *Reducer) firstFailure(candidates []Case) (Case, *symptom.Symptom, campa
 	return Case{}, nil, campaign.Result{}
 }
 
-// confirm gives a candidate that has failed once about as many further seeds as the best case needs for a failure.
-func (r *Reducer) confirm(c Case) bool {
+// confirmations gives a candidate that has failed once about as many further seeds as the best case needs for a failure.
+func (r *Reducer) confirmations(c Case) []Case {
 	candidates := slices.Repeat([]Case{c}, r.runsPerFailure(1.2))
 	for i := range candidates {
 		candidates[i].Seed = r.experiment().NextSeed()
 	}
-	c, seen, result := r.firstFailure(candidates)
-	if seen != nil {
-		r.adopt(c, seen, result)
-	}
-	return seen != nil
+	return candidates
 }
 
 // runsPerFailure returns how many runs of the best case are expected to have some number of failures, within practical limits.
