@@ -29,15 +29,7 @@ func newOverlaps(s *Search) Generator { return &overlaps{Search: s, entered: map
 
 var overlapFeature = schedule.Feature{Name: "a meeting", Worth: 16, Runs: 5}
 
-func (g *overlaps) Propose(rng Random) (all []Candidate) {
-	const candidates = 2
-	for range candidates {
-		if d, aim := g.arrange(rng); d != nil {
-			all = append(all, g.candidate(d, overlapFeature, aim))
-		}
-	}
-	return all
-}
+func (g *overlaps) Propose(rng Random) []Candidate { return g.aimed(rng, overlapFeature, g.arrange) }
 
 func (g *overlaps) Observe(r *Run) {
 	if r.sparse() {

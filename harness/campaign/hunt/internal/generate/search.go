@@ -211,6 +211,17 @@ func (s *Search) candidate(d *draft, own ...schedule.Feature) Candidate {
 	return c
 }
 
+// aimed returns a few candidates of a generator whose drafts each aim at something. draw returns a draft and the feature of its aim, or nil.
+func (s *Search) aimed(rng Random, own schedule.Feature, draw func(Random) (*draft, schedule.Feature)) (all []Candidate) {
+	const candidates = 2
+	for range candidates {
+		if d, aim := draw(rng); d != nil {
+			all = append(all, s.candidate(d, own, aim))
+		}
+	}
+	return all
+}
+
 // Observe takes the run of a candidate, and returns a sentence for each piece of news.
 func (s *Search) Observe(r *Run) (news []string) {
 	s.runs++

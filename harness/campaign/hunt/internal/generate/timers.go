@@ -28,15 +28,7 @@ func newTimers(s *Search) Generator { return &timers{s, map[time.Duration][]stri
 
 var timerFeature = schedule.Feature{Name: "a timer", Worth: 16, Runs: 5}
 
-func (g *timers) Propose(rng Random) (all []Candidate) {
-	const candidates = 2
-	for range candidates {
-		if d, aim := g.outlast(rng); d != nil {
-			all = append(all, g.candidate(d, timerFeature, aim))
-		}
-	}
-	return all
-}
+func (g *timers) Propose(rng Random) []Candidate { return g.aimed(rng, timerFeature, g.outlast) }
 
 func (g *timers) Observe(r *Run) {
 	if r.sparse() {
