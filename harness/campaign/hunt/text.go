@@ -30,23 +30,20 @@ func (h *Hunt) text(doc document) string {
 		notes = append(notes, h.state.Notes...)
 	}
 	write("  ", notes...)
-	for i, f := range h.state.open() {
+	item := func(i int, label, title string, facts func() [][]string) {
 		shown := i < findingsShown || h.opts.Verbose
 		if shown || i == findingsShown {
 			b.WriteString("\n")
 		}
-		if write("", []string{fmt.Sprint(f.mark(), " ", f.Number), f.Title}); shown {
-			write("  ", h.facts(f, i == 0 || h.opts.Verbose)...)
+		if write("", []string{label, title}); shown {
+			write("  ", facts()...)
 		}
 	}
+	for i, f := range h.state.open() {
+		item(i, fmt.Sprint(f.mark(), " ", f.Number), f.Title, func() [][]string { return h.facts(f, i == 0 || h.opts.Verbose) })
+	}
 	for i, a := range h.state.changed() {
-		shown := i < findingsShown || h.opts.Verbose
-		if shown || i == findingsShown {
-			b.WriteString("\n")
-		}
-		if write("", []string{fmt.Sprint("≠ ", a.Number), a.Title}); shown {
-			write("  ", h.changedFacts(a)...)
-		}
+		item(i, fmt.Sprint("≠ ", a.Number), a.Title, func() [][]string { return h.changedFacts(a) })
 	}
 	b.WriteString("\n")
 	write("", append(h.nextSteps(), []string{"report", doc.Page})...)
