@@ -41,11 +41,8 @@ type app struct {
 // printed is stdout for a report in one of reports.Formats. What people read in a terminal must not steer it, whoever
 // recorded or stored it; what other programs read goes to them as it is.
 func (a *app) printed(format string) io.Writer {
-	switch format {
-	case "text", "markdown", "counterexample":
-		return escape.Lines(a.out)
-	}
-	if terminal.Detect(a.out, "never", a.getenv).TTY {
+	forPeople := format == "text" || format == "markdown" || format == "counterexample"
+	if forPeople || terminal.Detect(a.out, "never", a.getenv).TTY {
 		return escape.Lines(a.out)
 	}
 	return a.out
