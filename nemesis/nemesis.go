@@ -10,12 +10,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
-
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )

@@ -8,10 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
-
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 )
 

@@ -7,11 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
-
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/rejoin"
 )
 

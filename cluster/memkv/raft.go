@@ -4,9 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // heartbeat is the time between two steps of replication and between two checks of time limits.

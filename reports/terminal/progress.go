@@ -9,9 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )

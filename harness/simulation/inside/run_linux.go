@@ -18,12 +18,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/runner/handshake"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/stores/maelstrom"

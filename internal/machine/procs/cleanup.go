@@ -11,9 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // ControlGroup is the kind of an entry for a folder of the kernel that limits the processor time of one process.
