@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
@@ -92,9 +93,9 @@ var date = Fault{
 // shifting returns the Inject function for a kind of clock.
 func shifting(kind cluster.ClockKind, shifts map[string]shift) func(context.Context, *cluster.Cluster, Hit) (Heal, error) {
 	return func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		heal := func(ctx context.Context) error { return each(hit.Nodes, restoreClock(ctx, c)) }
+		heal := func(ctx context.Context) error { return parallel.Try(hit.Nodes, restoreClock(ctx, c)) }
 		s := shiftOf(shifts, hit.Shape)
-		return heal, each(hit.Nodes, func(n history.NodeID) error {
+		return heal, parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			// Without a jump, this only prepares the process, so that the lead which an earlier fault left is known.
 			if err := c.Clock.Shift(ctx, n, kind, 0, 1); err != nil {
 				return doing("change the clock of", n, err)

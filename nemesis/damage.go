@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -52,7 +53,7 @@ var damage = Fault{
 		if most := (len(c.Nodes) - 1) / 2; len(hit.Nodes) > most {
 			return nil, fmt.Errorf("only a minority can be damaged without data loss: %d of %d members", most, len(c.Nodes))
 		}
-		return noticing(c, hit), each(hit.Nodes, func(n history.NodeID) error { return damageNode(ctx, c, hit, n) })
+		return noticing(c, hit), parallel.Try(hit.Nodes, func(n history.NodeID) error { return damageNode(ctx, c, hit, n) })
 	},
 	Verify: inState("killed"),
 }
@@ -98,7 +99,7 @@ func noticing(c *cluster.Cluster, hit Hit) Heal {
 	return func(ctx context.Context) error {
 		awaitAgreement(ctx, c, hit.Others)
 		revision := awaitAnswer(ctx, c, hit.Others[0]).Revision
-		return each(hit.Nodes, func(n history.NodeID) error {
+		return parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			if c.Process.State(n) != "running" {
 				if err := c.Process.Start(ctx, n); err != nil {
 					return doing("start", n, err)

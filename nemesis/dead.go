@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
@@ -73,7 +74,7 @@ func awaitReconnection(ctx context.Context, hit Hit) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, healTimeout*2/3)
 	defer cancel()
-	_ = each(hit.Nodes, func(n history.NodeID) error { // it only waits
+	_ = parallel.Try(hit.Nodes, func(n history.NodeID) error { // it only waits
 		return sleep.Until(ctx, askEvery, func() bool { return hit.serves(ctx, n) })
 	})
 }

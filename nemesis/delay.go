@@ -105,9 +105,10 @@ func fastestRead(ctx context.Context, c *cluster.Cluster, node history.NodeID) (
 	}
 	defer client.Close()
 	took, errs := make([]time.Duration, delayReads), make([]error, delayReads)
-	parallel.Do(took, func(i int, _ time.Duration) {
+	reads := slices.Repeat([]history.Request{{Kind: history.Get, Key: "nemesis"}}, delayReads)
+	parallel.Do(reads, func(i int, read history.Request) {
 		start := time.Now()
-		res := client.Do(ctx, history.Request{Kind: history.Get, Key: "nemesis"})
+		res := client.Do(ctx, read)
 		if took[i] = time.Since(start); res.Outcome != history.OK {
 			errs[i] = fmt.Errorf("read at %s: %s", node, res.Error)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -97,7 +98,7 @@ var brokenDisk = Fault{
 		}
 		heal := func(ctx context.Context) error {
 			if kind.restart { // what it has read may be wrong
-				if err := each(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
+				if err := parallel.Try(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
 					return err
 				}
 			}
@@ -121,10 +122,10 @@ var brokenDisk = Fault{
 		if !kind.restart {
 			return heal, breakDisks(c, hit.Nodes, kind.fault)
 		}
-		if err := each(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
+		if err := parallel.Try(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
 			return heal, err
 		}
-		return heal, errors.Join(breakDisks(c, hit.Nodes, kind.fault), each(hit.Nodes, endProcess(ctx, "start", c.Process.Start)))
+		return heal, errors.Join(breakDisks(c, hit.Nodes, kind.fault), parallel.Try(hit.Nodes, endProcess(ctx, "start", c.Process.Start)))
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
 		if hit.Shape == EachError {
@@ -153,7 +154,7 @@ const lateEnd = 2 * time.Second
 func awaitEnds(ctx context.Context, c *cluster.Cluster, hit Hit, may func(history.NodeID) bool) error {
 	ctx, cancel := context.WithTimeout(ctx, lateEnd)
 	defer cancel()
-	return each(hit.Nodes, func(n history.NodeID) error {
+	return parallel.Try(hit.Nodes, func(n history.NodeID) error {
 		_ = sleep.Until(ctx, askEvery, func() bool { return !may(n) || c.Process.State(n) != "running" }) // it may go on
 		return nil
 	})
@@ -170,7 +171,7 @@ func revive(ctx context.Context, c *cluster.Cluster, hit Hit, survivors []histor
 	}
 	waiting, cancel := context.WithTimeout(ctx, min(revivePatience*history.Tempo(c.ElectionTimeout), healTimeout/2))
 	defer cancel()
-	err := each(survivors, func(n history.NodeID) error {
+	err := parallel.Try(survivors, func(n history.NodeID) error {
 		serves := func() bool { return (c.Status == nil || c.Status(waiting, n).Up) && hit.serves(waiting, n) }
 		if sleep.Until(waiting, askEvery, serves) != nil {
 			return restartUnserving(ctx, c, hit, n)
@@ -203,7 +204,7 @@ func seen(c *cluster.Cluster, hit Hit, of func(history.NodeID, cluster.DiskEvent
 }
 
 func breakDisks(c *cluster.Cluster, nodes []history.NodeID, f cluster.DiskFault) error {
-	return each(nodes, func(n history.NodeID) error { return doing("change the disk of", n, c.Disks.Break(n, f)) })
+	return parallel.Try(nodes, func(n history.NodeID) error { return doing("change the disk of", n, c.Disks.Break(n, f)) })
 }
 
 func mendDisks(c *cluster.Cluster, nodes []history.NodeID) error {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -97,7 +98,7 @@ func (p greyPlan) inject(ctx context.Context, c *cluster.Cluster) error {
 	if err := sleep.For(ctx, p.pause-now); err != nil {
 		return err
 	}
-	return each(p.nodes, func(n history.NodeID) error { return c.Process.Pause(ctx, n) })
+	return parallel.Try(p.nodes, func(n history.NodeID) error { return c.Process.Pause(ctx, n) })
 }
 
 // heal opens every link, whatever else fails. If ctx ends early, only the gaps between the links are left out.
@@ -107,7 +108,7 @@ func (p greyPlan) heal(c *cluster.Cluster) Heal {
 		for _, l := range p.cuts {
 			errs = append(errs, c.Network.Delay(l.from, l.to, 0, 0))
 		}
-		errs = append(errs, each(p.nodes, func(n history.NodeID) error { return c.Process.Resume(ctx, n) }))
+		errs = append(errs, parallel.Try(p.nodes, func(n history.NodeID) error { return c.Process.Resume(ctx, n) }))
 		for i, l := range p.releases {
 			_ = sleep.For(ctx, p.gaps[i])
 			errs = append(errs, c.Network.Mend(l.from, l.to))

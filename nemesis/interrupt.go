@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -74,7 +75,7 @@ func interrupt(ctx context.Context, c *cluster.Cluster, hit Hit, maintenance fun
 	for _, n := range hit.Nodes {
 		after[n] = time.Duration(rng.Int64N(int64(interruptWithin)))
 	}
-	return each(hit.Nodes, func(n history.NodeID) error {
+	return parallel.Try(hit.Nodes, func(n history.NodeID) error {
 		maintaining, stop := context.WithCancel(ctx)
 		ended := make(chan error, 1)
 		go func() { ended <- maintenance(maintaining, n) }()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 )
 
@@ -40,11 +41,11 @@ var limit = Fault{
 	NotSimulated: "only the kernel limits memory, open files, and CPUs; the duty fault comes closest",
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		heal := func(ctx context.Context) error {
-			lifted := each(hit.Nodes, func(n history.NodeID) error { return doing("lift the limits of", n, c.Limits.Lift(n)) })
+			lifted := parallel.Try(hit.Nodes, func(n history.NodeID) error { return doing("lift the limits of", n, c.Limits.Lift(n)) })
 			ended := awaitEnds(ctx, c, hit, func(n history.NodeID) bool { return !c.Status(ctx, n).Up })
 			return errors.Join(lifted, ended, restarting(c, hit)(ctx))
 		}
-		return heal, each(hit.Nodes, func(n history.NodeID) error {
+		return heal, parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			return doing("limit", n, c.Limits.Limit(n, cluster.Resource(hit.Shape)))
 		})
 	},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -47,7 +48,7 @@ var crashLoop = Fault{
 	draws: crashTargets,
 	Hunts: HuntUse{Restarts: true},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		if err := each(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
+		if err := parallel.Try(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
 			return restarting(c, hit), err
 		}
 		return repeating(ctx, hit, restarting(c, hit), func(ctx context.Context) error {
@@ -55,7 +56,7 @@ var crashLoop = Fault{
 			for i, n := range hit.Nodes {
 				lives[n] = rand.New(rand.NewPCG(hit.Seed, uint64(i)))
 			}
-			return each(hit.Nodes, func(n history.NodeID) error { return crashAgain(ctx, c, n, lives[n], hit.Shape) })
+			return parallel.Try(hit.Nodes, func(n history.NodeID) error { return crashAgain(ctx, c, n, lives[n], hit.Shape) })
 		}), nil
 	},
 	Verify: inState("killed"),

@@ -14,7 +14,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
-	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
@@ -270,11 +269,6 @@ func (f *Fault) ImpossibleOn(c *cluster.Cluster) error {
 		return nil
 	}
 	return f.Can(c)
-}
-
-// each calls do for all nodes at the same time and joins the errors.
-func each(nodes []history.NodeID, do func(history.NodeID) error) error {
-	return parallel.Try(nodes, do)
 }
 
 // others returns those of all nodes that aren't among some.

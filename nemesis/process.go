@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/winddown"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
@@ -40,7 +41,7 @@ var kill = Fault{
 	Effects: does(history.Kills, history.Crashes), draws: killTargets,
 	inStorms: true, whileForming: true,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		return restarting(c, hit), each(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill))
+		return restarting(c, hit), parallel.Try(hit.Nodes, endProcess(ctx, "kill", c.Process.Kill))
 	},
 	Verify: inState("killed"), Silences: everyShape,
 }
@@ -67,7 +68,7 @@ var stop = Fault{
 	Effects: does(history.Kills), draws: killTargets,
 	Hunts: HuntUse{ExtraShape: patient},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		return restarting(c, hit), each(hit.Nodes, func(n history.NodeID) error {
+		return restarting(c, hit), parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			switch shapeName(hit.Shape) {
 			case faultnames.Graceful:
 				return stopGracefully(ctx, c, hit, n, aDuration.in(hit.Shape, gracePeriod))
@@ -110,7 +111,7 @@ var pause = Fault{
 	Effects: does(history.Freezes), draws: pauseTargets,
 	inStorms: true, whileForming: true,
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		return resuming(c, hit), each(hit.Nodes, func(n history.NodeID) error { return doing("pause", n, c.Process.Pause(ctx, n)) })
+		return resuming(c, hit), parallel.Try(hit.Nodes, func(n history.NodeID) error { return doing("pause", n, c.Process.Pause(ctx, n)) })
 	},
 	Verify: inState("paused"), Silences: everyShape,
 }
@@ -143,7 +144,7 @@ func cycle(ctx context.Context, p cluster.Process, nodes []history.NodeID, rng *
 	move := func(lever func(context.Context, history.NodeID) error) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), injectTimeout)
 		defer cancel()
-		return each(nodes, func(n history.NodeID) error { return lever(ctx, n) })
+		return parallel.Try(nodes, func(n history.NodeID) error { return lever(ctx, n) })
 	}
 	for {
 		slice := leastSlice + time.Duration(rng.Int64N(int64(mostSlice-leastSlice)))
@@ -175,7 +176,7 @@ func endProcess(ctx context.Context, what string, end func(context.Context, hist
 // restarting returns a Heal that starts all targets whose processes have ended. A paused one is left to the fault that has paused it.
 func restarting(c *cluster.Cluster, hit Hit) Heal {
 	return func(ctx context.Context) error {
-		return each(hit.Nodes, func(n history.NodeID) error {
+		return parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			if state := c.Process.State(n); state == "running" || state == "paused" {
 				return nil
 			}
@@ -186,7 +187,7 @@ func restarting(c *cluster.Cluster, hit Hit) Heal {
 
 func resuming(c *cluster.Cluster, hit Hit) Heal {
 	return func(ctx context.Context) error {
-		return each(hit.Nodes, func(n history.NodeID) error { return doing("resume", n, c.Process.Resume(ctx, n)) })
+		return parallel.Try(hit.Nodes, func(n history.NodeID) error { return doing("resume", n, c.Process.Resume(ctx, n)) })
 	}
 }
 

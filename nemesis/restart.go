@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -27,7 +28,7 @@ var restart = Fault{
 	Effects: does(history.Kills, history.Finishes), Patience: restartPatience, heals: 2 * time.Second,
 	Hunts: HuntUse{Never: true},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
-		return healAfterFailure(c, hit, each(hit.Nodes, func(n history.NodeID) error { return restartMember(ctx, c, hit, n) }))
+		return healAfterFailure(c, hit, parallel.Try(hit.Nodes, func(n history.NodeID) error { return restartMember(ctx, c, hit, n) }))
 	},
 	Verify: wereRestarted,
 }
@@ -44,7 +45,7 @@ var rollingRestart = Fault{
 	Hunts: HuntUse{Never: true},
 	Inject: func(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		// An earlier fault may have left a member behind.
-		if err := each(hit.Nodes, func(n history.NodeID) error { return awaitHealth(ctx, c, n) }); err != nil {
+		if err := parallel.Try(hit.Nodes, func(n history.NodeID) error { return awaitHealth(ctx, c, n) }); err != nil {
 			return nil, err
 		}
 		for _, n := range leaderLast(hit) {

@@ -529,7 +529,7 @@ func HealAll(ctx context.Context, c *cluster.Cluster) error {
 		errs = append(errs, mendDisks(c, c.Nodes))
 	}
 	if c.Process != nil {
-		errs = append(errs, each(slices.Concat(c.Nodes, c.Proxies), func(n history.NodeID) error {
+		errs = append(errs, parallel.Try(slices.Concat(c.Nodes, c.Proxies), func(n history.NodeID) error {
 			switch c.Process.State(n) {
 			case "running":
 				return nil
@@ -541,7 +541,7 @@ func HealAll(ctx context.Context, c *cluster.Cluster) error {
 		}))
 	}
 	if c.Clock != nil {
-		errs = append(errs, each(c.Nodes, restoreClock(ctx, c)))
+		errs = append(errs, parallel.Try(c.Nodes, restoreClock(ctx, c)))
 	}
 	return errors.Join(errs...)
 }

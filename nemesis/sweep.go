@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -33,7 +34,7 @@ func sweepAll(ctx context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		return nil, errNoTraps
 	}
 	return repeating(ctx, hit, restarting(c, hit), func(ctx context.Context) error {
-		return each(hit.Nodes, func(n history.NodeID) error {
+		return parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			rng := rand.New(rand.NewPCG(hit.Seed, uint64(slices.Index(hit.Nodes, n))))
 			return (&sweep{c: c, hit: hit, node: n, rng: rng, kinds: newCallKinds(rng.Uint64())}).run(ctx)
 		})

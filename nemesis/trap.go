@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // OnCall begins the event of a step that strikes just before one file operation of a member. "call:db.tmp.*+3" lets three operations pass,
@@ -101,7 +102,7 @@ func catchFirst(ctx context.Context, c *cluster.Cluster, nodes []history.NodeID,
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var mu sync.Mutex
-	err = each(nodes, func(n history.NodeID) error {
+	err = parallel.Try(nodes, func(n history.NodeID) error {
 		its, err := c.Traps.Catch(ctx, n, t)
 		mu.Lock()
 		defer mu.Unlock()
@@ -125,7 +126,7 @@ func breakOneCall(ctx context.Context, c *cluster.Cluster, hit Hit, mend Heal) (
 	}
 	const few = 4
 	all := make([]*levers.Caught, len(hit.Nodes))
-	err := each(hit.Nodes, func(n history.NodeID) (err error) {
+	err := parallel.Try(hit.Nodes, func(n history.NodeID) (err error) {
 		caught := hit.caught
 		if caught == nil {
 			if _, caught, err = catchFirst(ctx, c, []history.NodeID{n}, levers.Trap{File: "*", After: int(hit.Seed % few)}); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -27,7 +28,7 @@ var lostQuorum = Fault{
 		again := restarting(c, Hit{Nodes: c.Nodes})
 		last, err := fromLeader(ctx, c, func(leader history.NodeID) error {
 			lost = others(c.Nodes, []history.NodeID{leader})
-			if err := each(lost, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
+			if err := parallel.Try(lost, endProcess(ctx, "kill", c.Process.Kill)); err != nil {
 				return err
 			}
 			err := c.Upkeep.Rescue(ctx, leader)
