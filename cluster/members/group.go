@@ -114,8 +114,8 @@ func makeWritable(dir string) error {
 		return err
 	}
 	probe := filepath.Join(dir, ".writable")
-	err := os.WriteFile(probe, make([]byte, 4096), 0o600)
-	return cmp.Or(err, os.Remove(probe))
+	defer os.Remove(probe)
+	return os.WriteFile(probe, make([]byte, 4096), 0o600)
 }
 
 // Send copies a file or folder of the run to the machines of all members.

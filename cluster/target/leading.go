@@ -75,8 +75,8 @@ func (o operator) depose(ctx context.Context, s survey) {
 	}
 	waiting, cancel := context.WithTimeout(ctx, elections*o.tempo())
 	defer cancel()
-	replaced := func() bool { return o.survey(waiting).leader != "" }
-	_ = sleep.Until(waiting, retryPause, replaced)           // the caller sees whether it has worked
+	// The caller sees whether another member has taken over.
+	_ = sleep.Until(waiting, retryPause, func() bool { return o.survey(waiting).leader != "" })
 	_ = o.group.Resume(context.WithoutCancel(ctx), s.leader) // a fault may have killed it
 }
 

@@ -126,8 +126,10 @@ func newPage(s *summary.Summary, folder string) *page {
 	p.Members, p.UsageCharts = memberRows(s), usageCharts(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
 	p.Aria, p.Marked = aria(s), violationTime(s) != nil
-	p.Versions = slices.DeleteFunc(slices.Clone(s.Reproduce.Versions), func(v summary.Pair) bool { return v.Value == "" }) // it was not recorded
-	p.Static = []template.HTML{template.HTML(plots.Rate(s)), template.HTML(plots.Quantiles(s))}                            // made here; recorded text in them is escaped
+	unrecorded := func(v summary.Pair) bool { return v.Value == "" }
+	p.Versions = slices.DeleteFunc(slices.Clone(s.Reproduce.Versions), unrecorded)
+	// The plots escape the recorded text in them.
+	p.Static = []template.HTML{template.HTML(plots.Rate(s)), template.HTML(plots.Quantiles(s))}
 	for _, f := range s.Files {
 		row := fileRow{Path: f.Path, Size: claims.ShowBytes(float64(f.Bytes)), SHA256: f.SHA256}
 		if linked(f.Path) {
