@@ -62,7 +62,7 @@ func (c *Client) Take(ctx context.Context, kind Kind) (*Slot, error) {
 	p, m := c.pool, c.member
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if m.limit > 0 && m.held[1-kind] > 0 { // a load of one kind needn't read the clock
+	if m.limit > 0 {
 		m.askedAt[kind] = time.Now()
 	}
 	if s := c.takeFor(kind); s != nil {

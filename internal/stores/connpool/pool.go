@@ -54,7 +54,7 @@ type member struct {
 	givenLimit int          // before any refusal
 	open       int          // slots in any state
 	held       [2]int       // slots that aren't idle, by Kind
-	askedAt    [2]time.Time // when each Kind last wanted one while the other had some
+	askedAt    [2]time.Time // when each Kind last wanted one
 	idle       []*Slot
 	abandoned  []*Slot
 	waiters    []*waiter

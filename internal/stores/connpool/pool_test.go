@@ -261,9 +261,8 @@ func TestStuckWritesLeaveConnectionsToReads(t *testing.T) {
 		pool.SetLimit("n1", 16)
 		client := pool.Client("n1", "a", true)
 		defer client.Close()
-		writes := s.take(t, client, 1)
 		keep(s.takeFor(t, client, connpool.Read, 1))
-		writes = append(writes, s.take(t, client, 16)...)
+		writes := s.take(t, client, 16)
 		reads := s.takeFor(t, client, connpool.Read, 16)
 		if len(writes) != 14 || len(reads) != 2 {
 			t.Errorf("writes got %d connections, and reads %d", len(writes), len(reads))
@@ -291,10 +290,10 @@ func TestReadsDoNotOvertakeStuckWrites(t *testing.T) {
 				time.Sleep(100 * time.Millisecond)
 			}
 		})
+		synctest.Wait()
 		sent := 0
 		for range 40 {
-			time.Sleep(50 * time.Millisecond)
-			ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+			ctx, cancel := context.WithTimeout(t.Context(), 250*time.Millisecond)
 			slot, err := client.Take(ctx, connpool.Write)
 			cancel()
 			if errors.Is(err, connpool.ErrLimit) {
