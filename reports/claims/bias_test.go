@@ -88,6 +88,19 @@ func TestNeitherThePlanNorErrorsMeetAnUntestedClaim(t *testing.T) {
 	}
 }
 
+// The claim allows 30 of the 3,000 puts to be slow or rejected, and all of them are slow.
+func TestOnlyRejectionsMissAPercentileOnACrowdedMachine(t *testing.T) {
+	for rejected, want := range map[int]claims.Verdict{0: claims.Inconclusive, 18: claims.Inconclusive, 300: claims.Missed} {
+		h := historyOfPuts(time.Minute, func(time.Duration) time.Duration { return 50 * millisecond })
+		for i := range rejected {
+			h.Ops[10*i].Result.Outcome = history.Fail
+		}
+		if j := judge(t, "p99 < 20ms", claims.Facts{Recording: latency.Measure(h), Crowded: "a build"}); j.Verdict != want {
+			t.Errorf("with %d rejections, the claim is %s: %s", rejected, j.Verdict, j.Why)
+		}
+	}
+}
+
 func TestTimeoutsInOurOwnPauseMissNoAvailability(t *testing.T) {
 	facts := claims.Facts{Delays: eachSecond(10, 13, delay.Interval{Late: time.Second, LongestLate: 3 * time.Second})}
 	for timeouts := range time.Duration(20) {

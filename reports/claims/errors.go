@@ -47,7 +47,8 @@ func (j *Judged) proveByErrors(f Facts) {
 
 // lateCount returns how many operations the store is known to have kept waiting for longer than the limit of a percentile.
 func (j *Judged) lateCount(f Facts) (count float64) {
-	if j.Metric.Quantile == 0 || j.Unit == Ratio || f.Untrusted != "" || f.ownWaitsShare(j.Op, j.Phase) > 0 {
+	hasOtherDelays := f.Untrusted != "" || f.crowded() != "" || f.ownWaitsShare(j.Op, j.Phase) > 0
+	if j.Metric.Quantile == 0 || j.Unit == Ratio || hasOtherDelays {
 		return 0
 	}
 	late := j.lateness(f)
