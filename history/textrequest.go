@@ -136,16 +136,24 @@ func (t *text) compare(c Compare) {
 
 func (s *scanner) compare() Compare {
 	var c Compare
-	if i := slices.IndexFunc(targets, s.keyword); i >= 0 {
-		c.Target = targets[i]
-	} else {
+	for _, target := range targets {
+		if s.keyword(target) {
+			c.Target = target
+			break
+		}
+	}
+	if c.Target == "" {
 		s.fail("expected what to compare, found %s; allowed: %s", s.rest(), strings.Join(targets, ", "))
 	}
 	c.Key = s.word("a key")
 	readOption(s, &c, compareFields)
-	if i := slices.IndexFunc(operators, s.accept); i >= 0 {
-		c.Op = operators[i]
-	} else {
+	for _, op := range operators {
+		if s.accept(op) {
+			c.Op = op
+			break
+		}
+	}
+	if c.Op == "" {
 		s.fail("expected a comparison, found %s; allowed: %s", s.rest(), strings.Join(operators, " "))
 	}
 	if c.Target == "value" {

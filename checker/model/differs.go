@@ -150,10 +150,12 @@ func prevDiffers(req *history.Request, got, want *history.Result, showsPrev Show
 func kvsDiffer(got, want []history.KV, keysOnly bool) string {
 	for i := range max(len(got), len(want)) {
 		switch {
-		case i >= len(got) || i < len(want) && got[i].Key > want[i].Key:
+		case i >= len(got):
 			return fmt.Sprintf("%s was missing, and should have been %s", want[i].Key, text(&want[i]))
 		case i >= len(want) || got[i].Key < want[i].Key:
 			return fmt.Sprintf("%s was returned as %s, and should have been absent", got[i].Key, text(&got[i]))
+		case got[i].Key > want[i].Key:
+			return fmt.Sprintf("%s was missing, and should have been %s", want[i].Key, text(&want[i]))
 		case !same(&got[i], &want[i], keysOnly):
 			return fmt.Sprintf("%s was %s, and should have been %s", got[i].Key, text(&got[i]), text(&want[i]))
 		}

@@ -49,13 +49,13 @@ func (s *store) seal() {
 // at returns the key's pair at a revision.
 func (s *store) at(key string, revision int64) (history.KV, bool) {
 	for _, v := range slices.Backward(s.versions[key]) {
-		switch {
-		case v.Mod > revision:
-		case v.gone:
-			return history.KV{}, false
-		default:
-			return v.KV, true
+		if v.Mod > revision {
+			continue
 		}
+		if v.gone {
+			break
+		}
+		return v.KV, true
 	}
 	return history.KV{}, false
 }

@@ -37,8 +37,9 @@ func (r *system) assembleUnderFaults(ctx context.Context) error {
 		striking.Go(func() {
 			r.spec.Forming(ctx, c)
 			r.disturbed.Store(false)
-			_ = sleep.For(forming, settlePatience*r.tempo())
-			giveUp()
+			if sleep.For(forming, settlePatience*r.tempo()) == nil {
+				giveUp()
+			}
 		})
 	})
 	giveUp()

@@ -83,10 +83,17 @@ func (f Finding) Ops() (ops []history.Op) {
 // Wrote reports whether an acknowledged request changed a key, by its own answer.
 func Wrote(req *history.Request, res *history.Result) bool {
 	for sub, answer := range model.Done(req, res) {
-		switch {
-		case sub.Kind == history.Put, sub.Kind == history.Append,
-			sub.Kind == history.Delete && answer.Deleted > 0, sub.Kind == history.CAS && answer.Succeeded:
+		switch sub.Kind {
+		case history.Put, history.Append:
 			return true
+		case history.Delete:
+			if answer.Deleted > 0 {
+				return true
+			}
+		case history.CAS:
+			if answer.Succeeded {
+				return true
+			}
 		}
 	}
 	return false

@@ -24,9 +24,11 @@ func (d *Disk) Write(dir string, rng *rand.Rand, paths ...string) error {
 		if len(paths) > 0 && !slices.ContainsFunc(paths, func(p string) bool { return name == p || strings.HasPrefix(name, p+"/") }) {
 			continue
 		}
-		err := os.MkdirAll(filepath.Dir(to), 0o700)
+		if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+			return fmt.Errorf("write a disk's image: %w", err)
+		}
+		var err error
 		switch {
-		case err != nil:
 		case f.folder:
 			err = os.MkdirAll(to, 0o700)
 		case links[f] != "":

@@ -46,13 +46,18 @@ var (
 
 // Of returns the traits of a scenario's target: the name of a driver, or the path of a target file. Don't pass the name that a cluster or a
 // history has for its store, because a target file may call itself anything.
-func Of(target string) Set { return OfDriver(target, target) }
+func Of(target string) Set {
+	if IsTargetFile(target) {
+		return slices.Clone(targetFile)
+	}
+	return slices.Clone(drivers[target])
+}
 
 // OfDriver returns the traits of the store that a driver launches for a scenario's target. Unless that is a target file, the driver decides,
 // because a Go program may run a scenario with any driver.
 func OfDriver(target, driver string) Set {
 	if IsTargetFile(target) {
-		return slices.Clone(targetFile)
+		return Of(target)
 	}
 	return slices.Clone(drivers[driver])
 }
