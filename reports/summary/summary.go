@@ -149,7 +149,7 @@ type Fidelity struct {
 	GCPauseMax   time.Duration
 	GeneratorCPU float64 // of this process, in cores
 	Cores        int
-	Steal        float64 // share of the machine's time that went to other machines, 0 to 1
+	Steal        float64 // share of the usable CPUs' time that went to other machines, 0 to 1
 	FsyncP50     time.Duration
 	FsyncP99     time.Duration
 	// What processes used of the processors during the load, in cores; zeros = not measured.
