@@ -19,9 +19,9 @@ import (
 // without load balancing or retries.
 type admin struct{ s *system }
 
-// do sends a request to a member. Some answers don't identify the member, so that is checked first.
-func (a admin) do(ctx context.Context, id history.NodeID, what string, f func(*grpc.ClientConn) error) error {
-	probe, ok := a.s.probes[id]
+// operate sends an operator's request to a member. Some answers don't identify the member, so that is checked first.
+func (s *system) operate(ctx context.Context, id history.NodeID, what string, f func(*grpc.ClientConn) error) error {
+	probe, ok := s.probes[id]
 	if !ok {
 		return fmt.Errorf("%s %s: no such member", what, id)
 	}
@@ -41,7 +41,7 @@ const compactPatience = time.Second
 // Compact removes the history before the revision, on all members. If the member needs longer than compactPatience to delete
 // it, it continues in the background, unless the store started with data: then the deletion is what takes time.
 func (a admin) Compact(ctx context.Context, id history.NodeID, revision int64) error {
-	return a.do(ctx, id, "compact through", func(conn *grpc.ClientConn) error {
+	return a.s.operate(ctx, id, "compact through", func(conn *grpc.ClientConn) error {
 		kv := clientv3.NewKVFromKVClient(pb.NewKVClient(conn), nil)
 		if a.s.source != nil {
 			_, err := kv.Compact(ctx, revision, clientv3.WithCompactPhysical())
@@ -62,7 +62,7 @@ func (a admin) Compact(ctx context.Context, id history.NodeID, revision int64) e
 
 // Defragment rewrites a member's database file. The member doesn't answer during that time.
 func (a admin) Defragment(ctx context.Context, id history.NodeID) error {
-	return a.do(ctx, id, "defragment", func(conn *grpc.ClientConn) error {
+	return a.s.operate(ctx, id, "defragment", func(conn *grpc.ClientConn) error {
 		_, err := maintenance(conn).Defragment(ctx, "")
 		return err
 	})
@@ -74,7 +74,7 @@ func (a admin) MoveLeader(ctx context.Context, from, to history.NodeID) error {
 	if !ok {
 		return fmt.Errorf("move the leader to %s: no such member", to)
 	}
-	return a.do(ctx, from, "move the leader from", func(conn *grpc.ClientConn) error {
+	return a.s.operate(ctx, from, "move the leader from", func(conn *grpc.ClientConn) error {
 		_, err := maintenance(conn).MoveLeader(ctx, target.member.Load())
 		return err
 	})
@@ -83,7 +83,7 @@ func (a admin) MoveLeader(ctx context.Context, from, to history.NodeID) error {
 // HashKV returns the hash of a member's store at the revision; 0 = now.
 func (a admin) HashKV(ctx context.Context, id history.NodeID, revision int64) (history.HashKV, error) {
 	var hash history.HashKV
-	err := a.do(ctx, id, "hash", func(conn *grpc.ClientConn) error {
+	err := a.s.operate(ctx, id, "hash", func(conn *grpc.ClientConn) error {
 		response, err := maintenance(conn).HashKV(ctx, "", revision)
 		if err != nil {
 			return err

@@ -116,7 +116,7 @@ func (s *system) begin(ctx context.Context) error {
 	err := s.await(ctx, func() string {
 		asking, cancel := context.WithTimeout(ctx, askPatience)
 		defer cancel()
-		err := admin{s}.do(asking, first, "write through", func(conn *grpc.ClientConn) error {
+		err := s.operate(asking, first, "write through", func(conn *grpc.ClientConn) error {
 			answer, err := pb.NewKVClient(conn).Put(asking, &pb.PutRequest{Key: []byte(s.marker())})
 			s.data.Revision = answer.GetHeader().GetRevision()
 			return err
@@ -189,7 +189,7 @@ func (s *system) survival(ctx context.Context, id history.NodeID) (*history.Surv
 	survival := s.before.SurvivalIn(now)
 	ctx, cancel := context.WithTimeout(ctx, restoreTimeout)
 	defer cancel()
-	return &survival, admin{s}.do(ctx, id, "count the keys of", func(conn *grpc.ClientConn) error {
+	return &survival, s.operate(ctx, id, "count the keys of", func(conn *grpc.ClientConn) error {
 		for _, span := range [][2]string{{"\x00", s.marker()}, {history.PrefixEnd(s.marker()), "\x00"}} {
 			answer, err := pb.NewKVClient(conn).Range(ctx, &pb.RangeRequest{Key: []byte(span[0]), RangeEnd: []byte(span[1]), CountOnly: true})
 			if err != nil {

@@ -139,7 +139,7 @@ func (x snapshots) quiet(ctx context.Context, leader history.NodeID) (last histo
 
 // save writes a snapshot of a member's database to a file.
 func (x snapshots) save(ctx context.Context, id history.NodeID, path string) error {
-	return admin(x).do(ctx, id, "save a snapshot of", func(conn *grpc.ClientConn) error {
+	return x.s.operate(ctx, id, "save a snapshot of", func(conn *grpc.ClientConn) error {
 		stream, err := pb.NewMaintenanceClient(conn).Snapshot(ctx, &pb.SnapshotRequest{})
 		if err != nil {
 			return err

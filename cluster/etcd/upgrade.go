@@ -96,7 +96,7 @@ func (u upgrades) Running(ctx context.Context, id history.NodeID) (string, error
 
 // versions returns the version of a member, and that of its data; "" = it doesn't say the latter.
 func (u upgrades) versions(ctx context.Context, id history.NodeID) (program, data string, err error) {
-	err = admin(u).do(ctx, id, "version of", func(conn *grpc.ClientConn) error {
+	err = u.s.operate(ctx, id, "version of", func(conn *grpc.ClientConn) error {
 		response, err := maintenance(conn).Status(ctx, "")
 		if err == nil {
 			program, data = response.Version, response.StorageVersion
@@ -116,7 +116,7 @@ func (u upgrades) AllowDowngrade(ctx context.Context, id history.NodeID, release
 	if parts := strings.SplitN(minor, ".", 3); len(parts) == 3 {
 		minor = parts[0] + "." + parts[1] + ".0"
 	}
-	err := admin(u).do(ctx, id, "allow a downgrade to "+minor+" through", func(conn *grpc.ClientConn) error {
+	err := u.s.operate(ctx, id, "allow a downgrade to "+minor+" through", func(conn *grpc.ClientConn) error {
 		_, err := maintenance(conn).Downgrade(ctx, clientv3.DowngradeValidate, minor) // as operators are told to
 		if err == nil {
 			_, err = maintenance(conn).Downgrade(ctx, clientv3.DowngradeEnable, minor)

@@ -141,7 +141,7 @@ func (u upkeep) awaitListed(ctx context.Context, member uint64, by []history.Nod
 func (u upkeep) lacks(ctx context.Context, id history.NodeID, member uint64) (lacking bool) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	return admin(u).do(ctx, id, "list the members of", func(conn *grpc.ClientConn) error {
+	return u.s.operate(ctx, id, "list the members of", func(conn *grpc.ClientConn) error {
 		all, err := pb.NewClusterClient(conn).MemberList(ctx, &pb.MemberListRequest{})
 		lacking = !slices.ContainsFunc(all.GetMembers(), func(m *pb.Member) bool { return m.GetID() == member })
 		return err
@@ -161,7 +161,7 @@ func (u upkeep) ask(ctx context.Context, about history.NodeID, what string, requ
 		var err error
 		for _, id := range u.staying(about) {
 			asking, cancel := context.WithTimeout(ctx, askPatience)
-			err = admin(u).do(asking, id, what+" "+string(about)+" through", func(conn *grpc.ClientConn) error { return request(asking, pb.NewClusterClient(conn)) })
+			err = u.s.operate(asking, id, what+" "+string(about)+" through", func(conn *grpc.ClientConn) error { return request(asking, pb.NewClusterClient(conn)) })
 			cancel()
 			if err == nil {
 				return nil
@@ -218,7 +218,7 @@ func (u upkeep) Fill(ctx context.Context, id history.NodeID) error {
 
 func (u upkeep) alarm(ctx context.Context, id history.NodeID, r *pb.AlarmRequest, each func(*pb.AlarmMember) error) error {
 	var active []*pb.AlarmMember
-	err := admin(u).do(ctx, id, "alarm of", func(conn *grpc.ClientConn) error {
+	err := u.s.operate(ctx, id, "alarm of", func(conn *grpc.ClientConn) error {
 		response, err := pb.NewMaintenanceClient(conn).Alarm(ctx, r)
 		active = response.GetAlarms()
 		return err
