@@ -189,6 +189,9 @@ type Meta struct {
 	// Unsent counts, by second of the load, the operations of an open loop that were due and still waiting for their
 	// client when the load ended.
 	Unsent []int64 `json:"unsent,omitempty"`
+	// UnsentReads and UnsentWrites count those of them whose kind had already been chosen.
+	UnsentReads  []int64 `json:"unsent_reads,omitempty"`
+	UnsentWrites []int64 `json:"unsent_writes,omitempty"`
 	// MostClients is up to how many Clients the load could have, and AddedClients how many it added. MostClients is 0 in runs of releases
 	// in which each client owned every n-th operation, so that operations waited although other clients were free.
 	MostClients  int `json:"most_clients,omitempty"`

@@ -165,6 +165,7 @@ func (r *Recorder) UpdateMeta(change func(*Meta)) {
 func (r *Recorder) metaCopy() *Meta {
 	meta := r.meta
 	meta.Nodes, meta.Unsent, meta.LostGenerators = slices.Clone(meta.Nodes), slices.Clone(meta.Unsent), slices.Clone(meta.LostGenerators)
+	meta.UnsentReads, meta.UnsentWrites = slices.Clone(meta.UnsentReads), slices.Clone(meta.UnsentWrites)
 	return &meta
 }
 

@@ -259,8 +259,8 @@ func (r *Recording) EachUnsent(f Filter, each func(second int, waited time.Durat
 	}
 }
 
-// Left is how many operations of a kind were due in a second and left unsent. Which kinds they would have been was never
-// decided: they are divided by the load's mix.
+// Left is how many operations of a kind were due in a second and left unsent. Where the history doesn't say
+// which kind they would have been, they are divided by the load's mix.
 func (r *Recording) Left(op string, second int) (left float64) {
 	first := sort.Search(len(r.unsent), func(i int) bool { return r.unsent[i].second >= second })
 	for _, u := range r.unsent[first:] {

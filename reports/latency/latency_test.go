@@ -276,6 +276,26 @@ func TestOverload(t *testing.T) {
 	}
 }
 
+// Stuck writes leave only writes unsent. Of the operations whose kind was never chosen, half would have been reads.
+func TestUnsentOperationsKeepTheirKind(t *testing.T) {
+	h := &history.History{Meta: history.Meta{
+		LoadEnd: 4 * time.Second, Open: true, Unsent: []int64{0, 0, 100, 120}, UnsentWrites: []int64{0, 0, 100, 90}, UnsentReads: []int64{3: 10},
+	}}
+	for i := range 400 {
+		at, kind := time.Duration(i)*10*time.Millisecond, []history.Kind{history.Get, history.Put}[i%2]
+		h.Ops = append(h.Ops, history.Op{ID: i, Request: history.Request{Kind: kind}, Due: at, Call: at, Return: at, Result: history.Result{Outcome: history.OK}})
+	}
+	whole, window := latency.Measure(h), latency.MeasurePart(h, 2*time.Second, 4*time.Second)
+	for op, want := range map[string][]float64{"read": {0, 20}, "write": {100, 100}} {
+		if got := []float64{whole.Left(op, 2), whole.Left(op, 3)}; !slices.Equal(got, want) {
+			t.Errorf("unsent %ss: got %v, want %v", op, got, want)
+		}
+		if got := []float64{window.Left(op, 0), window.Left(op, 1)}; !slices.Equal(got, want) {
+			t.Errorf("unsent %ss of a window: got %v, want %v", op, got, want)
+		}
+	}
+}
+
 // A history without times has counts, and nothing that could be taken for a measurement.
 func TestUntimed(t *testing.T) {
 	h := example.Run(example.Options{Seed: 1, Length: 10 * time.Second})

@@ -22,14 +22,14 @@ const packAfter = 1 << 16
 
 // part measures one window of the load.
 type part struct {
-	meta       *history.Meta
-	windowed   bool
-	member     history.NodeID // "" = all
-	start, end time.Duration
-	unsent     []int64
-	step       int
-	sparse     bool
-	done       *Recording // once it is there, the rest is forgotten
+	meta        *history.Meta
+	windowed    bool
+	member      history.NodeID // "" = all
+	start, end  time.Duration
+	first, last int // the seconds of the whole load that it covers; the last one isn't included
+	step        int
+	sparse      bool
+	done        *Recording // once it is there, the rest is forgotten
 
 	counts    map[cell]int64
 	latencies map[cell]*latencies // by the first second of their step
@@ -68,19 +68,24 @@ type latencies struct {
 func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packer) *part {
 	p := &part{
 		meta: meta, windowed: w.From != 0 || w.To != 0, member: w.Member,
-		start: start, end: max(start, end), unsent: meta.Unsent, step: 1, packer: pack,
+		start: start, end: max(start, end), last: len(meta.Unsent), step: 1, packer: pack,
 		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{}, answers: map[class]*answers{},
 		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]*time.Duration{},
-	}
-	if p.member != "" { // the history doesn't say for which member they were meant
-		p.unsent = nil
 	}
 	if p.windowed {
 		length := p.end - start
 		p.start, p.end = start+min(w.From, length), start+min(w.To, length)
-		p.unsent = p.unsent[min(len(p.unsent), secondsIn(w.From)):min(len(p.unsent), secondsIn(w.To))]
+		p.first, p.last = secondsIn(w.From), secondsIn(w.To)
 	}
 	return p
+}
+
+// unsent returns the part's share of counts such as history.Meta.Unsent. The history doesn't say for which member they were meant.
+func (p *part) unsent(counts []int64) []int64 {
+	if p.member != "" {
+		return nil
+	}
+	return counts[min(len(counts), p.first):min(len(counts), p.last)]
 }
 
 // fit chooses how finely the load of a history with this number of operations is divided.

@@ -34,8 +34,9 @@ func (p *part) recording(end time.Duration, phases, checkpoints []history.Phase)
 			mix[kind.Label()] += p.mix[kind]
 		}
 	}
-	r.Unsent = append(r.Unsent, p.unsent[:min(r.seconds(), len(p.unsent))]...)
-	r.divideUnsent(mix)
+	unsent := p.unsent(p.meta.Unsent)
+	r.Unsent = append(r.Unsent, unsent[:min(r.seconds(), len(unsent))]...)
+	r.divideUnsent(mix, map[string][]int64{Reads: p.unsent(p.meta.UnsentReads), Writes: p.unsent(p.meta.UnsentWrites)})
 	if loaded := p.planned(r) - r.Stopped(All); loaded > 0 {
 		r.Offered = float64(r.Count(Filter{Outcomes: Every})+r.LeftCount()) / loaded.Seconds()
 	}
@@ -108,36 +109,47 @@ func (p *part) planned(r *Recording) time.Duration {
 	return r.Length
 }
 
-// divideUnsent says which operations those that were never sent would have been: they are divided by the mix of those
-// that were. What does not divide goes to the most frequent.
-func (r *Recording) divideUnsent(mix map[string]int64) {
+// divideUnsent says which operations those that were never sent would have been. Some of them are known to belong to a group.
+func (r *Recording) divideUnsent(mix map[string]int64, known map[string][]int64) {
 	if r.LeftShare() == 0 || len(mix) == 0 {
 		return
 	}
-	var all int64
-	for _, n := range mix {
-		all += n
-	}
-	ops, end := byFrequency(mix), r.Start+r.Length
+	ops := byFrequency(mix)
 	for second, n := range r.Unsent {
-		from, to := r.span(second)
-		phase := history.PhaseOf(r.Phases, &history.Op{Due: from, Return: end})
-		rest := n
-		for i := len(ops) - 1; i >= 0; i-- {
-			part := n * mix[ops[i]] / all
-			if i == 0 {
-				part = rest
-			}
-			if rest -= part; part > 0 {
-				r.unsent = append(r.unsent, unsent{second: second, phase: phase, op: ops[i], count: part, waited: end - to})
+		for _, group := range Groups {
+			if second < len(known[group]) {
+				n -= r.divideByMix(second, min(n, known[group][second]), Included(group, ops), mix)
 			}
 		}
+		r.divideByMix(second, n, ops, mix)
 	}
 	for _, op := range ops {
 		if !slices.Contains(r.Ops, op) {
 			r.Ops = append(r.Ops, op)
 		}
 	}
+}
+
+// divideByMix divides a second's unsent operations among some kinds, and returns how many found one. The remainder goes to the first kind.
+func (r *Recording) divideByMix(second int, n int64, ops []string, mix map[string]int64) (divided int64) {
+	var all int64
+	for _, op := range ops {
+		all += mix[op]
+	}
+	from, to := r.span(second)
+	end := r.Start + r.Length
+	phase := history.PhaseOf(r.Phases, &history.Op{Due: from, Return: end})
+	for i, op := range slices.Backward(ops) {
+		part := n * mix[op] / all
+		if i == 0 {
+			part = n - divided
+		}
+		if part > 0 {
+			divided += part
+			r.unsent = append(r.unsent, unsent{second: second, phase: phase, op: op, count: part, waited: end - to})
+		}
+	}
+	return divided
 }
 
 func byFrequency(count map[string]int64) []string {

@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -82,9 +83,10 @@ func TestConnectionsFollowTheNeed(t *testing.T) {
 	}
 }
 
-// stuckWrites holds back writes from the fifth second until the eighth, and counts the requests that it has at once.
+// stuckWrites holds back writes from the fifth second until some time, and counts the requests that it has at once.
 type stuckWrites struct {
 	began          time.Time
+	until          time.Duration
 	mu             sync.Mutex
 	open, mostOpen int
 }
@@ -94,7 +96,7 @@ func (s *stuckWrites) Do(_ context.Context, req history.Request) history.Result 
 	defer s.add(-1)
 	wait := time.Millisecond
 	if now := time.Since(s.began); !req.ReadOnly() && now >= 5*time.Second {
-		wait = max(wait, 8*time.Second-now)
+		wait = max(wait, s.until-now)
 	}
 	<-time.After(wait)
 	return history.Result{Outcome: history.OK}
@@ -111,7 +113,7 @@ func (*stuckWrites) Close() error { return nil }
 
 func TestStuckWritesDoNotHoldUpReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		store := &stuckWrites{began: time.Now()}
+		store := &stuckWrites{began: time.Now(), until: 8 * time.Second}
 		h := sendTo(t, store, "workload: records, mix: {read: 1, write: 1}", 80)
 		for _, op := range h.Ops {
 			if op.Request.ReadOnly() && op.Call > op.Due {
@@ -120,6 +122,15 @@ func TestStuckWritesDoNotHoldUpReads(t *testing.T) {
 		}
 		if m := h.Meta; len(h.Ops) != 13_000 || store.mostOpen > 80 || m.Waited < 1000 || m.Congested != m.Waited {
 			t.Errorf("%d operations, up to %d at once; %d waited, and %d because of the store", len(h.Ops), store.mostOpen, m.Waited, m.Congested)
+		}
+	})
+}
+
+func TestStuckWritesLeaveOnlyWritesUnsent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := sendTo(t, &stuckWrites{began: time.Now(), until: 14 * time.Second}, "workload: records, mix: {read: 1, write: 1}", 80).Meta
+		if len(m.Unsent) == 0 || m.UnsentReads != nil || !slices.Equal(m.UnsentWrites[:5], m.Unsent[:5]) || m.UnsentWrites[4] < 400 {
+			t.Errorf("unsent: %v, of which reads: %v, and writes: %v", m.Unsent, m.UnsentReads, m.UnsentWrites)
 		}
 	})
 }

@@ -40,7 +40,7 @@ type lane struct {
 	reads     share
 	writes    share
 	waits     waitTally
-	unsent    []int64 // see history.Meta
+	unsent    []int64 // by second, of the operations whose kind was never chosen
 }
 
 const noQuota = -1
@@ -180,7 +180,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t *turn) bool {
 	}
 	if ctx.Err() != nil || shut || run.Rec.Now() >= lastChance(run, *t) {
 		l.skip(false)
-		l.leave(*t)
+		l.leave(*t, &l.unsent)
 		return true
 	}
 	if !l.group.keepsSchedule && !run.Limiter.Allow() {
@@ -197,7 +197,8 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t *turn) bool {
 		l.admit(ctx, w, &req, t)
 		defer l.release(&req)
 		if t.waited && (ctx.Err() != nil || run.Rec.Now() >= run.LoadEnd()) {
-			l.leave(*t)
+			own, _ := l.shareOf(&req)
+			l.leave(*t, &own.unsent)
 			return true
 		}
 	}
@@ -229,7 +230,7 @@ func (l *lane) skip(replace bool) {
 }
 
 // leave counts an operation that was due and is not sent any more.
-func (l *lane) leave(t turn) {
+func (l *lane) leave(t turn, unsent *[]int64) {
 	run := l.group.Run
 	if t.due < run.LoadStart {
 		return
@@ -237,10 +238,10 @@ func (l *lane) leave(t turn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	second := int((t.due - run.LoadStart) / time.Second)
-	for len(l.unsent) <= second {
-		l.unsent = append(l.unsent, 0)
+	for len(*unsent) <= second {
+		*unsent = append(*unsent, 0)
 	}
-	l.unsent[second]++
+	(*unsent)[second]++
 	l.waits.count(t)
 }
 

@@ -15,6 +15,7 @@ type share struct {
 	used     bool // the load has that kind
 	inFlight int
 	parked   []chan int // in order; each gets inFlight when its worker may send
+	unsent   []int64    // by second, of the operations that were still parked when the load ended
 }
 
 // shareOf returns the share of a request's kind, and that of the other kind.

@@ -114,11 +114,11 @@ func (w *waitTally) congestedLatency(clients int) time.Duration {
 
 // clientUse is how the loads of a process have used their clients; see history.Meta.
 type clientUse struct {
-	Added             int
-	Waited, Congested int64
-	Unsent            []int64
-	LimitedBy         string
-	Capped            bool
+	Added                             int
+	Waited, Congested                 int64
+	Unsent, UnsentReads, UnsentWrites []int64
+	LimitedBy                         string
+	Capped                            bool
 }
 
 // clientUseOf may be called when the workers have ended.
@@ -129,7 +129,8 @@ func clientUseOf(groups []*loadWorkers) (use clientUse) {
 			use.Added += l.size - len(l.first)
 			use.LimitedBy = cmp.Or(use.LimitedBy, l.limitedBy)
 			use.Waited += w.waited
-			use.Unsent = addUp(use.Unsent, l.unsent)
+			use.Unsent = addUp(use.Unsent, l.unsent, l.reads.unsent, l.writes.unsent)
+			use.UnsentReads, use.UnsentWrites = addUp(use.UnsentReads, l.reads.unsent), addUp(use.UnsentWrites, l.writes.unsent)
 			use.Capped = use.Capped || l.capped
 			saturated, known := group.governor.isSaturated()
 			if saturated || !known && w.isCongested(l.capped) {
@@ -147,15 +148,16 @@ func (u clientUse) addTo(m *history.Meta) {
 	m.Waited += u.Waited
 	m.Congested += u.Congested
 	m.Unsent = addUp(m.Unsent, u.Unsent)
+	m.UnsentReads, m.UnsentWrites = addUp(m.UnsentReads, u.UnsentReads), addUp(m.UnsentWrites, u.UnsentWrites)
 }
 
 // addUp adds counts to others, second by second.
-func addUp(all, more []int64) []int64 {
-	if len(more) > len(all) {
-		all = append(all, make([]int64, len(more)-len(all))...)
-	}
-	for second, n := range more {
-		all[second] += n
+func addUp(all []int64, others ...[]int64) []int64 {
+	for _, more := range others {
+		all = append(all, make([]int64, max(0, len(more)-len(all)))...)
+		for second, n := range more {
+			all[second] += n
+		}
 	}
 	return all
 }
