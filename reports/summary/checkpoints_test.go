@@ -43,3 +43,21 @@ func TestACheckpointCountsForNobody(t *testing.T) {
 		t.Errorf("a gap of %g s, and %g of %g operations per second", gap, s.Throughput(), s.Latency.Offered)
 	}
 }
+
+func TestPostLoadFaultsChangeNoLeader(t *testing.T) {
+	for purpose, want := range map[string]claims.Verdict{history.ForcesElection: claims.Met, "": claims.Missed} {
+		h, err := history.ParseHistory(`meta nodes=(n1) load-start=1s load-end=5s
+			status n1 [1s] up running leader=n1 term=1
+			status n1 [6s] down killed
+			status n1 [9s] up running leader=n1 term=2`)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.Faults = []history.Fault{{Name: "kill", Nodes: h.Meta.Nodes, Purpose: purpose, TookEffect: true, Start: 5500 * time.Millisecond, End: 7 * time.Second}}
+		for _, expr := range []string{"leader_changes == 0", "leader_gap.max < 500ms"} {
+			if c := summary.Summarise(h, nil, summary.Options{Claims: claim(t, expr)}).Claims[0]; c.Verdict != want {
+				t.Errorf("with the purpose %q, %s is %s at %s: %s", purpose, expr, c.Verdict, c.ShowValue(), c.Why)
+			}
+		}
+	}
+}

@@ -224,8 +224,13 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Space: opts.Space, Reproduce: opts.Reproduce, Compared: opts.Compared,
 		Baseline: opts.Baseline, Gaps: skipped, Forbidden: capability.Lines(skipped), Report: opts.Report, Files: opts.Files, Work: opts.Work, Profile: opts.Profile,
 	}
-	s.watchLeaders(h)
-	s.Elections, s.Elected = elections(h), s.countElections(h)
+	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" || f.Start < h.Meta.LoadEnd })
+	ofScenario := *h // the elections that post-load faults cause are Whitewater's doing
+	if len(s.AfterLoad) > 0 {
+		ofScenario.Statuses = slices.DeleteFunc(slices.Clone(h.Statuses), func(status history.Status) bool { return status.At >= s.AfterLoad[0].Start })
+	}
+	s.watchLeaders(&ofScenario)
+	s.Elections, s.Elected = elections(h), s.countElections(&ofScenario)
 	s.sent = t.sent
 	s.sent.added.Watches = observed(h)
 	s.sent.watches = loadWatches(h)
@@ -235,7 +240,6 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.measureMembers(h, t.faults)
 	s.Storm = stormSteps(h)
 	s.LeadersSeen, s.reelections = leadersSeen(h)
-	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" || f.Start < h.Meta.LoadEnd })
 	s.Outcomes, s.errors = s.outcomes(&t.outcomes), t.errors
 	s.retries, s.notes = t.retries.line(&h.Meta), slices.Concat(h.Meta.Notes, s.connectionNotes(), opts.Notes)
 	if !h.Meta.Untimed {
