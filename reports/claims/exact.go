@@ -20,6 +20,14 @@ func (j *Judged) span(longest func(string) (time.Duration, bool), nothing string
 	j.unknown("%s", nothing)
 }
 
+// gap is span for a time without answers. That is only a lower bound if the load ended in the middle of one.
+func (j *Judged) gap(f Facts, longest func(string) (time.Duration, bool), nothing string) {
+	j.span(longest, nothing)
+	if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
+		j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
+	}
+}
+
 func (j *Judged) distribution(h *latency.Histogram, nothing string) {
 	if h == nil || h.Count() == 0 {
 		j.unknown("%s", nothing)

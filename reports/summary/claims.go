@@ -34,7 +34,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	facts.Unavailable = func(phase string) (time.Duration, bool) {
 		return t.silences.in(phase).Length(), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
 	}
-	if t.writes.sent {
+	if t.writes.sent > 0 {
 		if h.Meta.Rehearsal || isClaimed(t.claims, "write_gap.max") {
 			s.WriteGap = t.writes.longest
 		}
@@ -51,13 +51,17 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		}
 	}
 	facts.Gaps = func(metric, phase string) (gaps []claims.Recovery) {
-		spans := s.Leaderless
-		if tally := map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes.silences}[metric]; tally != nil {
+		spans, tally := s.Leaderless, map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes}[metric]
+		if tally != nil {
 			spans = append([]Span{tally.in(phase)}, tally.notable...)
 		}
 		for _, span := range spans {
 			part := longestIn([]Span{span}, s.Latency, phase)
-			gaps = append(gaps, claims.Recovery{From: part.From, FirstOK: part.Length()})
+			gap := claims.Recovery{From: part.From, FirstOK: part.Length()}
+			if tally != nil && tally.outlasts(part, Span{h.Start(), t.end}) {
+				gap.FirstOK, gap.Uncertain, gap.AtLeast = -1, true, part.Length()
+			}
+			gaps = append(gaps, gap)
 		}
 		return gaps
 	}

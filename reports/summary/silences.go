@@ -12,7 +12,10 @@ import (
 
 // silences follows the spans between one answer and the next, from the load's start to its end. A checkpoint isn't part of any.
 type silences struct {
+	answers     moments.Sorter
+	sent        int
 	at          time.Duration // of the last answer
+	missedUntil time.Duration // when the last operation ended that didn't succeed during the load
 	checkpoints []history.Phase
 	waiting     []time.Duration // answers whose phases aren't known yet
 	longest     Span
@@ -24,6 +27,15 @@ type silences struct {
 
 // notableGaps is how many spans are kept, in case the machine has caused the longest ones.
 const notableGaps = 32
+
+func (s *silences) addOp(op *history.Op, answered bool) {
+	s.sent++
+	if answered {
+		s.answers.Add(op.Return)
+	} else {
+		s.missedUntil = max(s.missedUntil, op.Return)
+	}
+}
 
 // add takes the next answers, in order, and the phases before a moment.
 func (s *silences) add(answers []time.Duration, phases []history.Phase, known time.Duration) {
@@ -74,18 +86,9 @@ func (s *silences) in(phase string) Span {
 	return s.inPhase[phase]
 }
 
-// writeTally follows the spans between one acknowledged write and the next.
-type writeTally struct {
-	silences
-	answers moments.Sorter
-	sent    bool
-}
-
-func (w *writeTally) addOp(op *history.Op, answered bool) {
-	if !op.IsWrite() {
-		return
-	}
-	if w.sent = true; answered {
-		w.answers.Add(op.Return)
-	}
+// outlasts reports whether a gap was still open when the load ended, and isn't just the usual time between two answers.
+func (s *silences) outlasts(gap, load Span) bool {
+	const hiccup = 100 * time.Millisecond
+	missed := min(load.To, s.missedUntil) - gap.From
+	return gap.To == load.To && missed >= hiccup && float64(s.sent)*missed.Seconds() >= leastMissed*load.Length().Seconds()
 }

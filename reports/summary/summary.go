@@ -246,7 +246,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		s.Points = t.points.points()
 	}
 	s.Cluster = members(h)
-	s.delays = s.machineDelays(h.Statuses, t.writes.sent)
+	s.delays = s.machineDelays(h.Statuses, t.writes.sent > 0)
 	s.Trust = s.trust()
 	s.Story = throughputStory(s, t.silences.longest)
 	s.silence = s.notable(t.silences.longest)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/moments"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -26,11 +25,10 @@ type Tally struct {
 	retries    retryTally
 	points     pointTally
 	sent       sentTally
-	answers    moments.Sorter
 	silences   silences
 	faults     *faultTally
 	lag        *lagTally // nil = the load has no watches, and no claim asks for it
-	writes     *writeTally
+	writes     silences  // between acknowledged writes
 	requests   known.Requests
 	joiner     latency.Joiner
 	yield      Yield
@@ -54,7 +52,7 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	if loadWatches(h) > 0 || isClaimed(stated, "watch.lag.p99") {
 		t.lag = newLagTally(recentRevisions)
 	}
-	t.writes = &writeTally{silences: t.silences}
+	t.writes = t.silences
 	return t
 }
 
@@ -102,7 +100,7 @@ func (t *Tally) Add(p *history.Piece) {
 		t.faults.add(op)
 		t.addAnswer(op)
 	}
-	answers := t.answers.Before(p.Until)
+	answers := t.silences.answers.Before(p.Until)
 	t.faults.addAnswers(answers)
 	phases, until := t.meter.Phases()
 	t.silences.add(answers, phases, until)
@@ -113,10 +111,10 @@ func (t *Tally) Add(p *history.Piece) {
 }
 
 func (t *Tally) addAnswer(op *history.Op) {
-	if t.answered(op) {
-		t.answers.Add(op.Return)
+	t.silences.addOp(op, t.answered(op))
+	if op.IsWrite() {
+		t.writes.addOp(op, t.answered(op))
 	}
-	t.writes.addOp(op, t.answered(op))
 }
 
 // answered reports whether an operation succeeded during the load. A store that is behind still answers those of the warm-up then.
