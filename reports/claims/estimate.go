@@ -80,13 +80,19 @@ func (j *Judged) missedThroughout(s sample, statistic func(sample) float64) (bou
 // fault, and not sampling noise.
 func (j *Judged) observeOutage(f Facts) {
 	const shortest, fewestMissed = time.Second, 20
-	if !j.straddles() || !j.final || !j.Metric.PerOp || j.Unit == Ratio || f.Unavailable == nil || j.Partial() {
+	limitsHarm := j.Holds(0) != j.Metric.Higher
+	if !j.straddles() || !j.final || !j.Metric.PerOp || j.Unit == Ratio || !limitsHarm || j.Holds(j.Value) || !f.Recording.Open {
 		return
 	}
-	limitsHarm := j.Holds(0) != j.Metric.Higher
-	silence, _ := f.Unavailable(j.Phase)
-	if limitsHarm && !j.Holds(j.Value) && silence >= shortest && f.Recording.Open && f.Recording.Offered*silence.Seconds() >= fewestMissed {
-		j.Why = "no operation succeeded for " + ShowDuration(silence)
+	flow := f.Recording.Flow(j.Op, j.Phase)
+	silence, silent := time.Duration(longestLull(flow, flow.Answered)-longestLull(flow, flow.Due))*time.Second, j.opName()
+	if f.Unavailable != nil && !j.Partial() { // this is exact, but it is only known for the whole load
+		if whole, _ := f.Unavailable(j.Phase); whole >= silence {
+			silence, silent = whole, "operation"
+		}
+	}
+	if silence >= shortest && f.Recording.Offered*silence.Seconds() >= fewestMissed {
+		j.Why = "no " + silent + " succeeded for " + ShowDuration(silence)
 		j.restOn(bounds.Exactly(j.Value))
 	}
 }

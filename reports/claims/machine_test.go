@@ -163,6 +163,21 @@ func TestALateGeneratorOnlyExcusesItsOwnDelay(t *testing.T) {
 	}
 }
 
+// Other operations or members may go on, so that the load as a whole has no gap.
+func TestAnOutageOfTheClaimsOperationsIsAMeasurement(t *testing.T) {
+	stalled := putsTimingOut(time.Minute, stallingUntil(15*time.Second))
+	facts := claims.Facts{
+		Recording:   stalled,
+		OfMember:    func(latency.Window) *latency.Recording { return stalled },
+		Unavailable: func(string) (time.Duration, bool) { return 10 * millisecond, true },
+	}
+	for expr, want := range map[string]claims.Verdict{"write.p95 < 2s": claims.Missed, "mean{n1} < 100ms": claims.Missed, "p50{n1} < 10ms": claims.Met} {
+		if j := judge(t, expr, facts); j.Verdict != want {
+			t.Errorf("%s is %s at %s: %s", expr, j.Verdict, j.ShowValue(), j.Why)
+		}
+	}
+}
+
 // One stall makes the confidence interval wide, but it has happened.
 func TestAnOutageIsAMeasurement(t *testing.T) {
 	facts := claims.Facts{

@@ -109,7 +109,8 @@ func (j *Judged) missingPart(whole Facts) string {
 	case j.Member != "" && j.Metric.PerOp && r.LeftShare() > errorShare:
 		return fmt.Sprintf("%s operations were never sent, and some may have been meant for %s", Thousands(r.LeftCount()), j.Member)
 	case j.Member != "" && j.Metric.Unit == Share:
-		if seconds := longestLull(j.narrow(whole).Recording.Flow(j.Op, j.Phase)); seconds > 0 {
+		flow := j.narrow(whole).Recording.Flow(j.Op, j.Phase) // its load may be held back, or its clients may stay with another leader
+		if seconds := longestLull(flow, flow.Due); seconds > 0 {
 			return fmt.Sprintf("%s got no requests for %d s, so its availability in that time is unknown", j.Member, seconds)
 		}
 	case j.Metric.OfMembers:
@@ -120,12 +121,11 @@ func (j *Judged) missingPart(whole Facts) string {
 	return ""
 }
 
-// longestLull returns the most seconds in a row in which nothing was due, or 0 if random arrivals can explain them. A member gets no
-// requests while its load is held back, or while its clients stay with another leader.
-func longestLull(flow latency.Flow) (longest int) {
+// longestLull returns the most seconds in a row in which a count of the flow is 0, or 0 if random arrivals can explain them.
+func longestLull(flow latency.Flow, counts []float64) (longest int) {
 	lull := 0
-	for _, due := range flow.Due {
-		if lull++; due > 0 {
+	for _, count := range counts {
+		if lull++; count > 0 {
 			lull = 0
 		}
 		longest = max(longest, lull)
