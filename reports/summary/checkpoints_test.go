@@ -2,6 +2,7 @@ package summary_test
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,6 +38,9 @@ func TestACheckpointCountsForNobody(t *testing.T) {
 		if c := s.Claims[0]; c.Verdict != want {
 			t.Errorf("%s is %s at %s, want %s: %s", expr, c.Verdict, c.ShowValue(), want, c.Why)
 		}
+	}
+	if c := summary.Summarise(h, nil, summary.Options{Claims: claim(t, "sustained >= 100/s")}).Claims[0]; !strings.Contains(c.Why, "checkpoints") {
+		t.Errorf("%s is %s: %s", c.Expr, c.Verdict, c.Why)
 	}
 	s := summary.Summarise(h, nil, summary.Options{})
 	if gap := summary.FiguresOf(s).Metrics["unavailable.max"]; gap > .011 || math.Abs(s.Throughput()-100) > .1 || math.Abs(s.Latency.Offered-100) > .1 {
