@@ -88,6 +88,10 @@ func faultMetrics() (all []definition) {
 func (t faultTiming) measure(j *Judged, f Facts) {
 	trials := t.trials(f)
 	j.N = int64(len(trials))
+	if j.N == 0 && f.Storm {
+		j.unknown("%s isn't measured during a storm; use write_gap.max or leader_gap.max", t.name)
+		return
+	}
 	if j.N == 0 {
 		j.unknown("%s", t.none)
 		return

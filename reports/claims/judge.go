@@ -90,6 +90,8 @@ type Facts struct {
 	Crowded string
 	// Planned returns how many operations of a kind ("" = all) were asked for between two times of the load; nil or NaN = it isn't known.
 	Planned func(op string, from, to time.Duration) float64
+	// Storm says that the faults were those of a storm, which aren't timed one by one.
+	Storm bool
 	// Running says that the load isn't over, so its figures may still change.
 	Running bool
 	// FewClients says that operations had to wait for a client, and Overworked that sending them took too much CPU time.

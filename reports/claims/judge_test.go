@@ -51,6 +51,7 @@ func TestJudge(t *testing.T) {
 		why   string
 	}{
 		{"read.p99{quiet} < 25ms", faulty, met, ""},
+		{"failover.max < 5s", claims.Facts{Recording: faulty.Recording, Storm: true}, inconclusive, "failover isn't measured during a storm"},
 		{"read.p99{quiet} < 1ms", faulty, missed, ""},
 		{"read.p99{faulty} < 25ms", faulty, missed, ""},
 		{"read.p99{faulty} < 20s", faulty, inconclusive, "1.3 % were rejected or got no response"},
