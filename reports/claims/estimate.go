@@ -85,14 +85,15 @@ func (j *Judged) observeOutage(f Facts) {
 		return
 	}
 	flow := f.Recording.Flow(j.Op, j.Phase)
-	silence, silent := time.Duration(longestLull(flow, flow.Answered)-longestLull(flow, flow.Due))*time.Second, j.opName()
+	silence := time.Duration(longestLull(flow, flow.Answered)-longestLull(flow, flow.Due)) * time.Second
+	why := "no " + j.opName() + " succeeded for at least "
 	if f.Unavailable != nil && !j.Partial() { // this is exact, but it is only known for the whole load
 		if whole, _ := f.Unavailable(j.Phase); whole >= silence {
-			silence, silent = whole, "operation"
+			silence, why = whole, "no operation succeeded for "
 		}
 	}
 	if silence >= shortest && f.Recording.Offered*silence.Seconds() >= fewestMissed {
-		j.Why = "no " + silent + " succeeded for " + ShowDuration(silence)
+		j.Why = why + ShowDuration(silence)
 		j.restOn(bounds.Exactly(j.Value))
 	}
 }
