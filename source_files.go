@@ -143,6 +143,7 @@ import "embed"
 //go:embed internal/stores/storebudget/*[^t].go internal/stores/storebudget/budget.go
 //go:embed internal/stores/traits/*[^t].go
 //go:embed internal/stores/trial/*[^t].go internal/stores/trial/attempt.go
+//go:embed internal/text/distinct/distinct.go
 //go:embed internal/text/escape/*[^t].go
 //go:embed internal/text/faultnames/*[^t].go
 //go:embed internal/text/heldrate/*[^t].go

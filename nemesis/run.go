@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/winddown"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // Limits for one fault. If one is reached, the fault's record says so.
@@ -477,9 +478,7 @@ func throughProxy(effects []history.Effect) (felt []history.Effect) {
 		if e == history.Kills || e == history.Crashes || e == history.Freezes {
 			e = history.Hides
 		}
-		if !slices.Contains(felt, e) {
-			felt = append(felt, e)
-		}
+		felt = distinct.Append(felt, e)
 	}
 	return felt
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // perPage is how many runs a page of the list has.
@@ -85,8 +87,8 @@ func (s *site) choose(query url.Values) (*listPage, error) {
 		}
 	}
 	p := &listPage{filter: filterOf(query), All: len(runs), Root: s.root}
-	p.Scenarios = distinct(runs, func(r Run) string { return r.Scenario })
-	p.Verdicts = distinct(runs, Run.Words)
+	p.Scenarios = distinct.Sorted(runs, func(r Run) string { return r.Scenario })
+	p.Verdicts = distinct.Sorted(runs, Run.Words)
 	runs = slices.DeleteFunc(runs, func(r Run) bool { return !p.match(r) })
 	p.Matching = len(runs)
 	from := min(min(page-1, len(runs))*perPage, len(runs)) // a huge page would overflow
@@ -104,12 +106,4 @@ func (s *site) choose(query url.Values) (*listPage, error) {
 		p.Older = at(page + 1)
 	}
 	return p, nil
-}
-
-func distinct(runs []Run, of func(Run) string) (values []string) {
-	for _, r := range runs {
-		values = append(values, of(r))
-	}
-	slices.Sort(values)
-	return slices.Compact(values)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // Report is what was found.
@@ -87,9 +88,7 @@ func CheckStream(ctx context.Context, s *history.Stream, limit time.Duration) (R
 
 // limit says once that something was left out.
 func (c *check) limit(why string) {
-	if !slices.Contains(c.report.Limits, why) {
-		c.report.Limits = append(c.report.Limits, why)
-	}
+	c.report.Limits = distinct.Append(c.report.Limits, why)
 }
 
 // found records an anomaly.

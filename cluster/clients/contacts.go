@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // bypassed is the warning about an operation that succeeded although the last thing that its links carried was a redirect.
@@ -19,9 +20,7 @@ const bypassed = "the client program followed a redirect to a member's own addre
 func (p *Pool) Warn(sentence string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !slices.Contains(p.warnings, sentence) {
-		p.warnings = append(p.warnings, sentence)
-	}
+	p.warnings = distinct.Append(p.warnings, sentence)
 }
 
 // Warnings returns what a reader of the result must know about the clients. Call it when all of them are closed.

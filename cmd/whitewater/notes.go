@@ -3,6 +3,8 @@ package main
 import (
 	"maps"
 	"slices"
+
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // byScenario holds the notes or the gaps for the results of a command, by the name of the scenario that they concern.
@@ -13,18 +15,18 @@ const everyScenario = ""
 
 // add adds items for a scenario, unless it has them already.
 func (b byScenario[T]) add(scenario string, items ...T) {
-	b[scenario] = appendNew(b[scenario], items)
+	b[scenario] = distinct.Append(b[scenario], items...)
 }
 
 // of returns the items for the runs of a scenario.
 func (b byScenario[T]) of(scenario string) []T {
-	return appendNew(slices.Clone(b[everyScenario]), b[scenario])
+	return distinct.Append(slices.Clone(b[everyScenario]), b[scenario]...)
 }
 
 // all returns the items of all scenarios, each once.
 func (b byScenario[T]) all() (all []T) {
 	for _, scenario := range slices.Sorted(maps.Keys(b)) {
-		all = appendNew(all, b[scenario])
+		all = distinct.Append(all, b[scenario]...)
 	}
 	return all
 }
@@ -33,13 +35,4 @@ func (b byScenario[T]) all() (all []T) {
 func (b byScenario[T]) take() []T {
 	defer clear(b)
 	return b.all()
-}
-
-func appendNew[T comparable](list, items []T) []T {
-	for _, item := range items {
-		if !slices.Contains(list, item) {
-			list = append(list, item)
-		}
-	}
-	return list
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -222,7 +223,7 @@ func (r *running) conclude(recorded *harness.Recorded, job campaign.Job, undrawn
 	if recorded.Space != nil {
 		r.space = r.space.Then(*recorded.Space)
 	}
-	notes, untested := r.notes.of(s.Name), slices.Concat(appendNew(r.untested.of(s.Name), r.untested.of(job.Name)), undrawn)
+	notes, untested := r.notes.of(s.Name), slices.Concat(distinct.Append(r.untested.of(s.Name), r.untested.of(job.Name)...), undrawn)
 	m, err := followup.Write(recorded.Run, followup.Record{
 		Build: builds(), Elsewhere: r.existing.Flags, Etcdctl: r.existing.Etcdctl, Placement: r.place, Generators: r.Generators,
 		Notes: notes, Remarks: r.remarks, Gaps: untested, TracedServer: r.Simulated && r.Traced(s).Server,

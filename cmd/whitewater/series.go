@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
@@ -28,7 +29,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	}
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget, s.Allow, s.Again = budget, *r.out.allow, followup.CallWith(followup.WithoutFlag(a.args, "--budget"))
-		s.Gaps = appendNew(r.untested.all(), s.Gaps)
+		s.Gaps = distinct.Append(r.untested.all(), s.Gaps...)
 		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {

@@ -56,7 +56,7 @@ func (c *Comparison) explainRow(j Judged) {
 		return
 	}
 	why := "the table omits runs in which that figure is unknown"
-	if shown := distinct(slices.Concat(c.Base, c.New), func(d summary.Document) string { return d.Latency[j.Op].Phase }); !slices.Equal(shown, []string{j.Phase}) {
+	if shown := valuesIn(slices.Concat(c.Base, c.New), func(d summary.Document) string { return d.Latency[j.Op].Phase }); !slices.Equal(shown, []string{j.Phase}) {
 		why = fmt.Sprintf("the claim is about the phase {%s}, and the table about {%s}", j.Phase, list(shown))
 	}
 	c.Warnings = append(c.Warnings, fmt.Sprintf("%s has other figures than the row %s: %s", j.Expr, c.Rows[at].Metric, why))

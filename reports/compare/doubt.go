@@ -29,7 +29,7 @@ func otherMachines(base, other []Run) string {
 		}
 		return strings.Join(words, " ")
 	}
-	a, b := distinct(base, machine), distinct(other, machine)
+	a, b := valuesIn(base, machine), valuesIn(other, machine)
 	if len(a) == 0 || len(b) == 0 || slices.Equal(a, b) {
 		return ""
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -92,7 +93,7 @@ func byStore(runs []Run) map[string][]Run {
 
 // describe lists the known values of a condition among the runs of one store.
 func (c condition) describe(runs []Run) string {
-	known := slices.DeleteFunc(distinctOf(runs, c.value), func(value string) bool { return value == "" })
+	known := slices.DeleteFunc(distinct.Sorted(runs, c.value), func(value string) bool { return value == "" })
 	return strings.Join(known, " or ")
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -165,7 +166,7 @@ func warnings(base, other []Run) (all []string) {
 		{"loop", func(d summary.Document) string { return d.Loop }},
 		{"phase", phases},
 	} {
-		a, b := distinct(base, w.of), distinct(other, w.of)
+		a, b := valuesIn(base, w.of), valuesIn(other, w.of)
 		if !slices.Equal(a, b) || len(a) > 1 {
 			all = append(all, fmt.Sprintf("the runs differ in %s: %s vs. %s", w.what, list(a), list(b)))
 		}
@@ -178,7 +179,7 @@ func timeWarnings(base, other []Run) (all []string) {
 	host := func(d summary.Document) string { return d.Env["host"] }
 	if machines := otherMachines(base, other); machines != "" {
 		all = append(all, machines)
-	} else if a, b := distinct(base, host), distinct(other, host); !slices.Equal(a, b) && !slices.Contains(slices.Concat(a, b), "") {
+	} else if a, b := valuesIn(base, host), valuesIn(other, host); !slices.Equal(a, b) && !slices.Contains(slices.Concat(a, b), "") {
 		all = append(all, fmt.Sprintf("the runs used different machines of the same type: %s vs. %s", list(a), list(b)))
 	}
 	all = append(all, RunWarnings(slices.Concat(base, other))...)
@@ -273,25 +274,16 @@ func lowerBounds(runs []Run) (all []string) {
 }
 
 func phases(d summary.Document) string {
-	return strings.Join(distinctOf(slices.Collect(maps.Values(d.Latency)), func(set summary.LatencySet) string { return set.Phase }), "+")
+	return strings.Join(distinct.Sorted(slices.Collect(maps.Values(d.Latency)), func(set summary.LatencySet) string { return set.Phase }), "+")
 }
 
-func distinct(runs []Run, of func(summary.Document) string) []string {
-	return distinctOf(runs, func(r Run) string { return of(r.Document) })
-}
-
-// distinctOf returns the values that some items have, sorted.
-func distinctOf[T any](items []T, valueOf func(T) string) (values []string) {
-	for _, item := range items {
-		values = append(values, valueOf(item))
-	}
-	slices.Sort(values)
-	return slices.Compact(values)
+func valuesIn(runs []Run, of func(summary.Document) string) []string {
+	return distinct.Sorted(runs, func(r Run) string { return of(r.Document) })
 }
 
 // apart reports whether the sides do not overlap in time. A run's name begins with the time of its start.
 func apart(base, other []Run) bool {
-	names := func(runs []Run) []string { return distinct(runs, func(d summary.Document) string { return d.Run }) }
+	names := func(runs []Run) []string { return valuesIn(runs, func(d summary.Document) string { return d.Run }) }
 	a, b := names(base), names(other)
 	if len(a) < 2 || len(b) < 2 {
 		return false

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -64,5 +65,5 @@ func settingsOf(runs []Run) (all []map[string]string) {
 // valuesOf lists the values of a field.
 func valuesOf(all []map[string]string, path string) string {
 	value := func(settings map[string]string) string { return cmp.Or(settings[path], "not set") }
-	return strings.Join(distinctOf(all, value), " or ")
+	return strings.Join(distinct.Sorted(all, value), " or ")
 }

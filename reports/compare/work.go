@@ -163,7 +163,7 @@ func otherReleases(base, other []Run) string {
 // ofWork returns the values that each side has of something, or nil if all runs that have counted work agree.
 func ofWork(base, other []Run, pick func(*work.Counts) string) (a, b []string) {
 	of := func(d summary.Document) string { return pick(d.Work) }
-	a, b = distinct(having(base, work.Metric{}), of), distinct(having(other, work.Metric{}), of)
+	a, b = valuesIn(having(base, work.Metric{}), of), valuesIn(having(other, work.Metric{}), of)
 	if len(a) == 0 || len(b) == 0 || len(a) == 1 && slices.Equal(a, b) {
 		return nil, nil
 	}

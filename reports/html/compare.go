@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -59,9 +60,7 @@ func WriteComparison(w io.Writer, c *compare.Comparison) error {
 func about(runs, others []compare.Run) string {
 	var parts []string
 	add := func(part string) {
-		if !slices.Contains(parts, part) {
-			parts = append(parts, part)
-		}
+		parts = distinct.Append(parts, part)
 	}
 	for _, r := range comparedRuns(runs) {
 		add(r.Scenario)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
@@ -166,9 +167,7 @@ func tested(s *summary.Summary) (parts []string) {
 	}
 	var kinds []string
 	for _, f := range s.Faults {
-		if !slices.Contains(kinds, f.Name) {
-			kinds = append(kinds, f.Name)
-		}
+		kinds = distinct.Append(kinds, f.Name)
 	}
 	if len(kinds) > 0 {
 		return append(parts, "faults: "+summary.Clip(strings.Join(kinds, ", "), 80))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // recording returns what the part has measured, as a load with this end.
@@ -123,11 +124,7 @@ func (r *Recording) divideUnsent(mix map[string]int64, known map[string][]int64)
 		}
 		r.divideByMix(second, n, ops, mix)
 	}
-	for _, op := range ops {
-		if !slices.Contains(r.Ops, op) {
-			r.Ops = append(r.Ops, op)
-		}
-	}
+	r.Ops = distinct.Append(r.Ops, ops...)
 }
 
 // divideByMix divides a second's unsent operations among some kinds, and returns how many found one. The remainder goes to the first kind.

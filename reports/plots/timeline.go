@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -62,9 +63,7 @@ func Window(ops []history.Op) (from, to time.Duration) {
 // Processes are those of the operations, in order of their first call.
 func Processes(ops []history.Op) (all []history.Process) {
 	for _, op := range ops {
-		if !slices.Contains(all, op.Process) {
-			all = append(all, op.Process)
-		}
+		all = distinct.Append(all, op.Process)
 	}
 	return all
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // Violation is an anomaly that a run showed, however many checks found it, and however often.
@@ -37,9 +38,7 @@ func (s *Summary) Violations() (all []Violation) {
 		if !repeated {
 			v.Examples = append(v.Examples, c)
 		}
-		if !slices.Contains(v.Checks, c.Check) {
-			v.Checks = append(v.Checks, c.Check)
-		}
+		v.Checks = distinct.Append(v.Checks, c.Check)
 	}
 	return all
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/search/ddmin"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -88,9 +89,7 @@ func (g *Gate) parts() (parts []*change.Hunk) {
 	for _, h := range g.Hunks {
 		switch {
 		case g.Checkout.Name(h.File) == "":
-			if !slices.Contains(parts, dependencies) {
-				parts = append(parts, dependencies)
-			}
+			parts = distinct.Append(parts, dependencies)
 		case !h.Imports:
 			parts = append(parts, h)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
@@ -75,9 +76,7 @@ func (s *State) acceptedNotes(verbose bool) (rows [][]string) {
 	runs := map[Acceptance]int{}
 	for _, f := range s.Findings {
 		if a := f.Accepted; a != nil && f.dismissed() {
-			if !slices.Contains(all, *a) {
-				all = append(all, *a)
-			}
+			all = distinct.Append(all, *a)
 			runs[*a] += f.Runs
 		}
 	}

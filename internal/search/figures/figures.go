@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -51,7 +52,7 @@ func New(axes []string, cells []Cell) Table {
 		if at < 0 {
 			at = len(t.Groups)
 			t.Groups = append(t.Groups, Group{Scenario: c.Scenario, Settings: c.Settings})
-			axes = appendNew(axes, slices.Sorted(maps.Keys(c.Settings))...)
+			axes = distinct.Append(axes, slices.Sorted(maps.Keys(c.Settings))...)
 		}
 		if g := &t.Groups[at]; c.Run != nil {
 			g.Runs, g.Cells = append(g.Runs, c.Run), append(g.Cells, i)
@@ -68,7 +69,7 @@ func New(axes []string, cells []Cell) Table {
 // Values returns the distinct values of an axis, in the order of the groups.
 func (t Table) Values(axis string) (values []string) {
 	for _, g := range t.Groups {
-		values = appendNew(values, g.Value(axis))
+		values = distinct.Append(values, g.Value(axis))
 	}
 	return values
 }
@@ -101,12 +102,12 @@ var mainMetrics = []string{"all.rate", "all.p50", "all.p99", "all.error_rate", "
 func (t Table) Metrics(extra ...string) (names []string) {
 	for _, name := range slices.Concat(mainMetrics, extra) {
 		if t.Has(name) {
-			names = appendNew(names, name)
+			names = distinct.Append(names, name)
 		}
 	}
 	for _, g := range t.Groups {
 		for _, run := range g.Runs {
-			names = appendNew(names, run.ClaimedMetrics()...)
+			names = distinct.Append(names, run.ClaimedMetrics()...)
 		}
 	}
 	return names
@@ -120,16 +121,7 @@ func (t Table) Has(name string) bool {
 // AllMetrics returns every metric that a run of the group has measured or claimed.
 func (g Group) AllMetrics() (names []string) {
 	for _, run := range g.Runs {
-		names = appendNew(names, slices.Concat(run.MetricNames(), run.ClaimedMetrics())...)
+		names = distinct.Append(names, slices.Concat(run.MetricNames(), run.ClaimedMetrics())...)
 	}
 	return names
-}
-
-func appendNew(list []string, more ...string) []string {
-	for _, item := range more {
-		if !slices.Contains(list, item) {
-			list = append(list, item)
-		}
-	}
-	return list
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
@@ -153,12 +154,12 @@ func (t Table) Legend(metrics []string) []string {
 		for _, name := range metrics {
 			spread := g.Spread(name)
 			if spread.Max.AtLeast {
-				notes = appendNew(notes, "≥ = a lower bound: an operation got no response, or the end of a recovery wasn't observed")
+				notes = distinct.Append(notes, "≥ = a lower bound: an operation got no response, or the end of a recovery wasn't observed")
 			}
 			if spread.Measured == 0 {
-				notes = appendNew(notes, missing+" = not measured, or too few samples")
+				notes = distinct.Append(notes, missing+" = not measured, or too few samples")
 			} else if spread.Measured < spread.Runs {
-				notes = appendNew(notes, "[n/m] = measured in only n of m runs")
+				notes = distinct.Append(notes, "[n/m] = measured in only n of m runs")
 			}
 		}
 	}
