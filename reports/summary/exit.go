@@ -128,12 +128,7 @@ var words = map[int]string{
 func Interrupted(code int) bool { return words[code] == words[ExitInterrupt] }
 
 // Word is the verdict of an exit code in capitals.
-func Word(code int) string {
-	if w, ok := words[code]; ok {
-		return w
-	}
-	return words[ExitInternal]
-}
+func Word(code int) string { return cmp.Or(words[code], words[ExitInternal]) }
 
 // crashAfterRefusal describes a crash that followed a refusal of a member's simulated disk, or returns "".
 func crashAfterRefusal(h *history.History) string {
@@ -306,13 +301,9 @@ func (s *Summary) firstClaim(v claims.Verdict) string {
 // describeClaim describes the first claim with a verdict, or returns "".
 func (s *Summary) describeClaim(v claims.Verdict) string {
 	for _, c := range s.Claims {
-		if c.Verdict != v {
-			continue
+		if c.Verdict == v {
+			return c.Expr + ", " + cmp.Or(c.Why, "measured "+c.ShowValue())
 		}
-		if c.Why != "" {
-			return c.Expr + ", " + c.Why
-		}
-		return c.Expr + ", measured " + c.ShowValue()
 	}
 	return ""
 }

@@ -188,8 +188,7 @@ func throughputStory(s *Summary, worst Span) string {
 		return text + ", with no gap of half a second or more"
 	}
 	text += fmt.Sprintf(", with no successful operation for %s starting at %s", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
-	for i := len(s.Faults) - 1; i >= 0; i-- {
-		f := s.Faults[i]
+	for _, f := range slices.Backward(s.Faults) {
 		if f.Start <= worst.From+500*time.Millisecond && f.End > worst.From-2*time.Second {
 			return text + fmt.Sprintf(", after %s at %s", s.Describe(f.Fault), s.Moment(f.Begin()))
 		}

@@ -314,11 +314,5 @@ func folder(name string) string {
 			clean[i] = '_'
 		}
 	}
-	if len(clean) > 64 {
-		clean = clean[:64]
-	}
-	if len(clean) == 0 {
-		return "unnamed"
-	}
-	return string(clean)
+	return cmp.Or(string(clean[:min(len(clean), 64)]), "unnamed")
 }

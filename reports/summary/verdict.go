@@ -424,14 +424,11 @@ func (d *Document) FaultCount() int {
 
 func (d *Document) dropDetails() {
 	d.Env, d.Details, d.ByMember, d.Target.Sites = nil, nil, nil, nil
-	checks, claims := make([]CheckLine, len(d.Checks)), make([]ClaimLine, len(d.Claims))
-	for i, c := range d.Checks {
-		c.Detail = Clip(c.Detail, 60)
-		checks[i] = c
+	d.Checks, d.Claims = slices.Clone(d.Checks), slices.Clone(d.Claims)
+	for i := range d.Checks {
+		d.Checks[i].Detail = Clip(d.Checks[i].Detail, 60)
 	}
-	for i, c := range d.Claims {
-		c.Detail, c.File = "", ""
-		claims[i] = c
+	for i := range d.Claims {
+		d.Claims[i].Detail, d.Claims[i].File = "", ""
 	}
-	d.Checks, d.Claims = checks, claims
 }
