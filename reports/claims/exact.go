@@ -10,22 +10,18 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-func (j *Judged) span(longest func(string) (time.Duration, bool), nothing string) {
+// span measures the longest gap of some kind. That is only a lower bound if the load ended in the middle of one.
+func (j *Judged) span(f Facts, longest func(string) (time.Duration, bool), nothing string) {
 	if longest != nil {
 		if d, ok := longest(j.Phase); ok {
 			j.exactly(float64(d))
+			if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
+				j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
+			}
 			return
 		}
 	}
 	j.unknown("%s", nothing)
-}
-
-// gap is span for a time without answers. That is only a lower bound if the load ended in the middle of one.
-func (j *Judged) gap(f Facts, longest func(string) (time.Duration, bool), nothing string) {
-	j.span(longest, nothing)
-	if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
-		j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
-	}
 }
 
 func (j *Judged) distribution(h *latency.Histogram, nothing string) {
@@ -60,7 +56,7 @@ func (j *Judged) checks(results []checker.Result) {
 }
 
 func (j *Judged) leaderGap(f Facts) {
-	j.span(f.LeaderGap, "the leaders were not observed")
+	j.span(f, f.LeaderGap, "the leaders were not observed")
 	if j.Unit == Elections && !math.IsNaN(j.Value) {
 		if f.ElectionTimeout <= 0 {
 			j.Value, j.Lo, j.Hi = math.NaN(), math.NaN(), math.NaN()
