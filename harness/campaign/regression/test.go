@@ -216,10 +216,8 @@ func (t *Test) Failure() *reports.Summary {
 
 // Summary returns that of the run which says the most about the test's status, or nil if there was no run.
 func (t *Test) Summary() *reports.Summary {
-	for _, r := range []*campaign.Result{t.failure, t.otherViolation} {
-		if r != nil {
-			return r.Summary
-		}
+	if r := cmp.Or(t.failure, t.otherViolation); r != nil {
+		return r.Summary
 	}
 	return t.last
 }

@@ -50,10 +50,8 @@ func FailedFirst(all []scenarios.Cell, root string) error {
 		return err
 	}
 	last := map[string]store.Entry{}
-	for _, e := range entries { // the newest first
-		if _, seen := last[e.Scenario]; !seen {
-			last[e.Scenario] = e
-		}
+	for _, e := range slices.Backward(entries) { // the newest last
+		last[e.Scenario] = e
 	}
 	slices.SortStableFunc(all, func(x, y scenarios.Cell) int {
 		a, b := last[x.Scenario.Name], last[y.Scenario.Name]

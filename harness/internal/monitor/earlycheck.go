@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -98,7 +99,5 @@ func (e *earlyCheck) inOvertime(b batch) bool {
 
 func (e *earlyCheck) found(b batch, finding string) {
 	e.progress.Event(b.now-b.meta.LoadStart, summary.Clip(finding, 300))
-	if e.foundAt == 0 {
-		e.foundAt = b.now
-	}
+	e.foundAt = cmp.Or(e.foundAt, b.now)
 }
