@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -97,14 +98,8 @@ func (s *site) entry(f *found) (Run, error) {
 
 // address is the path of a run's page; more names what is below it.
 func address(scenario, id string, more ...string) string {
-	at := "/runs/" + url.PathEscape(scenario) + "/" + url.PathEscape(id) + "/"
-	for i, part := range more {
-		if i > 0 {
-			at += "/"
-		}
-		at += (&url.URL{Path: part}).EscapedPath()
-	}
-	return at
+	below := url.URL{Path: strings.Join(more, "/")}
+	return "/runs/" + url.PathEscape(scenario) + "/" + url.PathEscape(id) + "/" + below.EscapedPath()
 }
 
 // reader opens a run for the store, once its folder was found.
