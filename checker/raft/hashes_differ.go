@@ -3,6 +3,7 @@ package raft
 import (
 	"context"
 	"iter"
+	"maps"
 	"math"
 	"slices"
 
@@ -65,12 +66,7 @@ func fewerThanDue(times map[history.Event]int, covered []check.Delivery, rev int
 			due++
 		}
 	}
-	for _, n := range times {
-		if n < due {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Values(times)), func(n int) bool { return n < due })
 }
 
 // replayReader is a replay while it is read.

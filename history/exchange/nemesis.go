@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -31,15 +32,8 @@ func ends(f string) []string {
 
 // begins reports whether f does harm until something ends it.
 func begins(f string) bool {
-	if strings.HasPrefix(f, "start-") || f == "start" {
-		return true
-	}
-	for _, begun := range endings {
-		if slices.Contains(begun, f) {
-			return true
-		}
-	}
-	return false
+	beginnings := slices.Concat(slices.Collect(maps.Values(endings))...)
+	return f == "start" || strings.HasPrefix(f, "start-") || slices.Contains(beginnings, f)
 }
 
 // nemesis takes a line of the process that breaks things.
