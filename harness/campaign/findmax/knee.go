@@ -209,9 +209,8 @@ func (k *knee) text() string {
 		return fmt.Sprintf("\nthe claims weren't met at any rate, down to %.0f/s\n", k.Missed)
 	case k.Missed == 0:
 		return fmt.Sprintf("\nthe claims are met at %.0f/s and below; no higher rate was tried\n", k.Met)
-	default:
-		return fmt.Sprintf("\nthe claims are met up to %.0f/s, and missed at %.0f/s\n", k.Met, k.Missed)
 	}
+	return fmt.Sprintf("\nthe claims are met up to %.0f/s, and missed at %.0f/s\n", k.Met, k.Missed)
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/powercut"
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -60,11 +61,7 @@ func Persist(r *Recorded) {
 // save keeps what is not in the history, so that the run can be judged and reported again.
 func (r *Recorded) save() error {
 	a := around{Fidelity: r.Fidelity, Gauges: r.Gauges, Environment: r.Environment, Online: r.Online, Signal: r.Signal, Warnings: r.warnings, Space: r.Space}
-	data, err := json.MarshalIndent(a, "", "  ")
-	if err != nil {
-		return fmt.Errorf("write %s: %w", AroundFile, err)
-	}
-	return r.Run.Write(AroundFile, append(data, '\n'))
+	return jsonfile.Write(r.Run.Write, AroundFile, a)
 }
 
 // unreadable is the error of a run's history; that of a bare file names the file already.

@@ -25,13 +25,10 @@ func watchRoom(left func() error) observer {
 // watchShortage is the observer that stops the load once this process has run out of descriptors, ports, or processes.
 func watchShortage(run *live.Run) observer {
 	return func(b batch) error {
-		if b.meta.Shortage != "" {
-			return nil
+		if b.meta.Shortage == "" && run.RecordShortage(run.Rec) {
+			return &abort{because: "a shortage: " + run.Lease.Shortage()}
 		}
-		if recorded := run.RecordShortage(run.Rec); !recorded {
-			return nil
-		}
-		return &abort{because: "a shortage: " + run.Lease.Shortage()}
+		return nil
 	}
 }
 
