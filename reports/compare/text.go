@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"math"
@@ -233,12 +232,7 @@ func WriteJSON(w io.Writer, c *Comparison) error {
 	for _, r := range c.Rows {
 		d.Rows = append(d.Rows, rowLine{r.Metric, r.Unit, r.Higher, r.From, r.To, number(r.Change), number(r.Lo), number(r.Hi), number(r.P), r.Base, r.New, r.Verdict, r.Tolerance})
 	}
-	data, err := json.MarshalIndent(d, "", "  ")
-	if err != nil {
-		return fmt.Errorf("encode comparison: %w", err)
-	}
-	_, err = w.Write(append(data, '\n'))
-	return err
+	return layout.JSON(w, d)
 }
 
 // Names are the names of runs.
