@@ -38,7 +38,8 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, []string{`^\S+ +failover +CLAIM MISSED`}},
 		{"", 0, []string{`CLAIM MISSED`, `next +whitewater replay \S+ --repeat 5`}},
 		{"--seed 1", 0, []string{`claims +✓ recovery\.max < 8s`}},
-		{"--seed 1", 3, []string{`CLAIM MISSED`, `claims +✗ recovery\.max < 8s`}},
+		// A rare seed exposes a real bug instead; see docs/FOUND.md#events-without-their-previous-pairs.
+		{"--seed 2", 3, []string{`CLAIM MISSED`, `claims +✗ recovery\.max < 8s`}},
 	},
 	"fault.md": {
 		{"--simulate --seed 1", 0, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `✓ linearizable +✓ durable`}},
