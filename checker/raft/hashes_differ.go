@@ -3,7 +3,6 @@ package raft
 import (
 	"context"
 	"iter"
-	"maps"
 	"math"
 	"slices"
 
@@ -66,7 +65,12 @@ func fewerThanDue(times map[history.Event]int, covered []check.Delivery, rev int
 			due++
 		}
 	}
-	return slices.ContainsFunc(slices.Collect(maps.Values(times)), func(n int) bool { return n < due })
+	for _, n := range times {
+		if n < due {
+			return true
+		}
+	}
+	return false
 }
 
 // replayReader is a replay while it is read.

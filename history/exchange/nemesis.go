@@ -30,9 +30,10 @@ func ends(f string) []string {
 	return endings[f]
 }
 
+var beginnings = slices.Concat(slices.Collect(maps.Values(endings))...)
+
 // begins reports whether f does harm until something ends it.
 func begins(f string) bool {
-	beginnings := slices.Concat(slices.Collect(maps.Values(endings))...)
 	return f == "start" || strings.HasPrefix(f, "start-") || slices.Contains(beginnings, f)
 }
 

@@ -12,16 +12,19 @@ import (
 
 // span measures the longest gap of some kind. That is only a lower bound if the load ended in the middle of one.
 func (j *Judged) span(f Facts, longest func(string) (time.Duration, bool), nothing string) {
-	if longest != nil {
-		if d, ok := longest(j.Phase); ok {
-			j.exactly(float64(d))
-			if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
-				j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
-			}
-			return
-		}
+	if longest == nil {
+		j.unknown("%s", nothing)
+		return
 	}
-	j.unknown("%s", nothing)
+	d, ok := longest(j.Phase)
+	if !ok {
+		j.unknown("%s", nothing)
+		return
+	}
+	j.exactly(float64(d))
+	if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
+		j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
+	}
 }
 
 func (j *Judged) distribution(h *latency.Histogram, nothing string) {

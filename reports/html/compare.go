@@ -59,17 +59,13 @@ func WriteComparison(w io.Writer, c *compare.Comparison) error {
 // about says what the runs of one side have measured.
 func about(runs, others []compare.Run) string {
 	var parts []string
-	add := func(part string) {
-		parts = distinct.Append(parts, part)
-	}
 	for _, r := range comparedRuns(runs) {
-		add(r.Scenario)
-		add(r.Target)
+		parts = distinct.Append(parts, r.Scenario, r.Target)
 	}
 	if len(runs) > 0 && len(others) > 0 && runs[0].Settings != nil && others[0].Settings != nil {
 		for _, path := range compare.Varying([]map[string]string{runs[0].Settings, others[0].Settings}) {
 			if value := runs[0].Settings[path]; value != "" {
-				add(path + "=" + value)
+				parts = distinct.Append(parts, path+"="+value)
 			}
 		}
 	}

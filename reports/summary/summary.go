@@ -227,7 +227,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" || f.Start < h.Meta.LoadEnd })
 	ofScenario := *h // the elections that post-load faults cause are Whitewater's doing
 	if len(s.AfterLoad) > 0 {
-		ofScenario.Statuses = slices.DeleteFunc(slices.Clone(h.Statuses), func(status history.Status) bool { return status.At >= s.AfterLoad[0].Start })
+		ofScenario.Statuses = h.StatusesBetween(-history.Forever, s.AfterLoad[0].Start-1)
 	}
 	s.watchLeaders(&ofScenario)
 	s.Elections, s.Elected = elections(h), s.countElections(&ofScenario)

@@ -111,9 +111,10 @@ func (t *Tally) Add(p *history.Piece) {
 }
 
 func (t *Tally) addAnswer(op *history.Op) {
-	t.silences.addOp(op, t.answered(op))
+	answered := t.answered(op)
+	t.silences.addOp(op, answered)
 	if op.IsWrite() {
-		t.writes.addOp(op, t.answered(op))
+		t.writes.addOp(op, answered)
 	}
 }
 

@@ -72,7 +72,7 @@ func OfMain(lines []string) (Exception, bool) {
 			e, length := Python(lines[i:])
 			return e, e.Message == "" || reachesTopLevel(lines[i:i+length])
 		case NodeSource.MatchString(line) && PointsAtSource(lines[i+1:]):
-			return Exception{Message: firstText(lines[i+3:])}, true
+			return Exception{Message: cmp.Or(lines[i+3:]...)}, true
 		}
 	}
 	return Exception{}, false
@@ -94,15 +94,13 @@ func PointsAtSource(lines []string) bool {
 func rust(lines []string) Exception {
 	message := RustPanic.FindStringSubmatch(lines[0])[1]
 	if message == "" && strings.HasSuffix(lines[0], ":") { // since Rust 1.73, the message has a line of its own
-		message = firstText(lines[1:])
+		message = cmp.Or(lines[1:]...)
 	} else if message == "" { // before that, a message of several lines began here
 		_, message, _ = strings.Cut(lines[0], " panicked at '")
 	}
 	stack := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !indented(line) })
 	return Exception{Message: message, Stack: append(stack, lines[0]), isPanic: true}
 }
-
-func firstText(lines []string) string { return cmp.Or(lines...) }
 
 func indented(line string) bool { return strings.HasPrefix(line, " ") || strings.HasPrefix(line, "\t") }
 
