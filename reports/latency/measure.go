@@ -53,8 +53,9 @@ type Meter struct {
 	phaser      *history.Phaser
 	checkpoints []history.Phase
 	parts       map[Window]*part
-	all         []*part  // the same
-	waiting     []timing // operations whose phases aren't known yet
+	all         []*part          // the same
+	members     []history.NodeID // that have a part each
+	waiting     []timing         // operations whose phases aren't known yet
 	packer      *packer
 	joiner      Joiner
 	start       time.Duration
@@ -77,13 +78,20 @@ type class struct {
 	conflicted bool
 }
 
-// NewMeter returns a meter for a history's whole load, and for some parts of it.
+// NewMeter returns a meter for a history's whole load, and for some parts of it. It also measures each member's share of the load, but only
+// in total unless that is one of the windows.
 func NewMeter(s *history.Stream, windows ...Window) *Meter {
 	m := newMeter(s.Outline, s.Outline.End(), windows)
 	for _, p := range m.all {
 		p.fit(s.Ops)
 	}
-	m.parts[Window{}].members = membersOf(&s.Outline.Meta)
+	m.members = measuredMembers(&s.Outline.Meta)
+	for _, node := range m.members {
+		if w := (Window{Member: node}); m.parts[w] == nil {
+			m.parts[w] = m.parts[Window{}].totalsOf(node)
+			m.all = append(m.all, m.parts[w])
+		}
+	}
 	return m
 }
 
@@ -186,7 +194,11 @@ func (m *Meter) Recording(w Window) *Recording {
 	p := m.parts[w]
 	if p.done == nil {
 		done := p.recording(p.end, m.phaser.Phases(), m.checkpoints)
-		done.Members = p.members
+		if w == (Window{}) {
+			for _, node := range m.members {
+				done.Members = append(done.Members, memberOf(node, m.Recording(Window{Member: node})))
+			}
+		}
 		*p = part{done: done}
 		m.all = slices.DeleteFunc(m.all, func(other *part) bool { return other == p })
 	}

@@ -2,7 +2,6 @@ package latency
 
 import (
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -25,14 +24,23 @@ type Share struct {
 // mostMembers limits the histograms of an imported history.
 const mostMembers = 16
 
-func membersOf(meta *history.Meta) (all []Member) {
+// measuredMembers returns the members whose operations are also measured apart.
+func measuredMembers(meta *history.Meta) []history.NodeID {
 	if meta.Untimed || len(meta.Nodes) > mostMembers {
 		return nil
 	}
-	for _, node := range meta.Nodes {
-		all = append(all, Member{Node: node})
+	return meta.Nodes
+}
+
+func memberOf(node history.NodeID, r *Recording) Member {
+	shareOf := func(phase string) Share {
+		share := Share{Sent: r.Count(Filter{Phase: phase, Outcomes: Every})}
+		if r.Count(Filter{Phase: phase, Outcomes: Waited}) > 0 {
+			share.Latency = r.Latency(All, phase, Due)
+		}
+		return share
 	}
-	return all
+	return Member{Node: node, Sent: r.Count(Filter{Outcomes: Every}), Quiet: shareOf(Quiet), Faulty: shareOf(Faulty)}
 }
 
 // refusers returns the members that refused a connection before an operation's last attempt. Each counts once, however often it was tried.
@@ -48,23 +56,4 @@ func refusers(op *history.Op) (nodes []history.NodeID) {
 		}
 	}
 	return nodes
-}
-
-// add counts an attempt during the load.
-func (m *Member) add(phase string, took time.Duration, outcome history.Outcome) {
-	m.Sent++
-	share := &m.Quiet
-	switch phase {
-	case Faulty:
-		share = &m.Faulty
-	case Recovery:
-		return
-	}
-	if share.Sent++; outcome == history.Fail {
-		return
-	}
-	if share.Latency == nil {
-		share.Latency = NewHistogram()
-	}
-	share.Latency.RecordOutcome(took, outcome)
 }

@@ -29,6 +29,7 @@ type part struct {
 	first, last int // the seconds of the whole load that it covers; the last one isn't included
 	step        int
 	sparse      bool
+	totalsOnly  bool       // it is sparse, and doesn't measure the pace
 	done        *Recording // once it is there, the rest is forgotten
 
 	counts    map[cell]int64
@@ -36,7 +37,6 @@ type part struct {
 	fresh     []*latencies        // that have something to pack
 	packer    *packer
 	crossed   map[int]bool
-	members   []Member // nil = they aren't measured apart
 	ended     []Ended
 	answers   map[class]*answers
 	mix       [256]int64 // of what was under way during the load
@@ -78,6 +78,13 @@ func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packe
 		p.first, p.last = secondsIn(w.From), secondsIn(w.To)
 	}
 	return p
+}
+
+// totalsOf returns a part for one member's share of the whole load. It has no series, whose memory would grow with the number of members.
+func (p *part) totalsOf(member history.NodeID) *part {
+	totals := newPart(p.meta, p.start, p.end, Window{Member: member}, p.packer)
+	totals.sparse, totals.totalsOnly = true, true
+	return totals
 }
 
 // unsent returns the part's share of counts such as history.Meta.Unsent. The history doesn't say for which member they were meant.
@@ -135,7 +142,7 @@ func (p *part) measures(t timing) bool {
 // its own was the first to be free, or the generator was late (the slip). The first operation of a process
 // says nothing, because the one before it may have been a retired process's.
 func (p *part) pace(t timing, process history.Process) {
-	if !p.measures(t) || p.meta.Untimed {
+	if p.totalsOnly || !p.measures(t) || p.meta.Untimed {
 		return
 	}
 	if p.meta.MostClients > 0 && p.meta.Waited == 0 && p.meta.LoadEnd > 0 { // a client was always free
@@ -160,11 +167,6 @@ func (p *part) pace(t timing, process history.Process) {
 // add counts an operation of the load or the warm-up. The phases must reach beyond its return.
 func (p *part) add(t timing, phases []history.Phase) {
 	measured := p.measures(t)
-	for i := range p.members {
-		if m := &p.members[i]; measured && m.Node == t.node {
-			m.add(p.phaseOf(t, phases), t.ret-t.due, t.outcome)
-		}
-	}
 	switch {
 	case p.member != "" && t.node != p.member, p.member == "" && t.earlier:
 	case p.meta.Untimed && measured:
