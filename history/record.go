@@ -119,9 +119,10 @@ type Fault struct {
 
 // Downtime lasts from asking a member to shut down until it is started again.
 type Downtime struct {
-	Node NodeID        `json:"node"`
-	From time.Duration `json:"from"`
-	To   time.Duration `json:"to"`
+	Node    NodeID        `json:"node"`
+	From    time.Duration `json:"from"`
+	To      time.Duration `json:"to"`
+	Release string        `json:"release,omitempty"` // that it was started with, if that changed
 }
 
 // Reign is the beginning of a time in which one member acknowledged all writes.

@@ -124,7 +124,7 @@ func replace(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID,
 	if hit.KeepsLoad {
 		end, patience = stopGracefully, gracePeriod
 	}
-	endDowntime := hit.beginDowntime(n)
+	endDowntime := hit.beginDowntime(n, c.Releases.Names()[release])
 	if err := end(ctx, c, hit, n, patience); err != nil {
 		return err
 	}
