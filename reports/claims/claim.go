@@ -179,10 +179,12 @@ var synonyms = map[string]string{
 	"throughput": "rate", "errors": "error_rate", "median": "p50", "med": "p50", "avg": "mean", "p999": "p99.9",
 }
 
-// withDefaults resolves a synonym at the end of a name, and completes "recovery" to "recovery.max".
+// withDefaults resolves a synonym at the end of a name, and completes "recovery" to "recovery.max", and "memory" to "members.memory.max".
 func withDefaults(name string) string {
-	if _, known := find(name + ".max"); known {
-		return name + ".max"
+	for _, complete := range []string{name + ".max", "members." + name, "members." + name + ".max"} {
+		if _, known := find(complete); known {
+			return complete
+		}
 	}
 	last := strings.LastIndexByte(name, '.') + 1
 	return name[:last] + cmp.Or(synonyms[name[last:]], name[last:])

@@ -7,7 +7,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
-	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // span measures the longest gap of some kind. That is only a lower bound if the load ended in the middle of one.
@@ -25,15 +24,6 @@ func (j *Judged) span(f Facts, longest func(string) (time.Duration, bool), nothi
 	if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
 		j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
 	}
-}
-
-func (j *Judged) distribution(h *latency.Histogram, nothing string) {
-	if h == nil || h.Count() == 0 {
-		j.unknown("%s", nothing)
-		return
-	}
-	j.N = h.Count()
-	j.exactly(float64(h.Quantile(j.Metric.Quantile)))
 }
 
 // checks measures whether any of the claim's checks has failed, as 0 or 1. Such a claim has no sign, and the limit 0.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -53,13 +54,15 @@ func Subjects(ops []string) (all []Claim) {
 	return all
 }
 
-// variants returns the metrics that a row of the table stands for.
+// variants returns the metrics that a row of the table stands for, and that have no row of their own.
 func (m Metric) variants() (all []Metric) {
 	switch {
 	case m.isMedian():
 		for _, digits := range storedPercentiles {
 			percentile, _ := find(m.family() + digits) // they are all valid
-			all = append(all, percentile)
+			if percentile.isMedian() || !slices.Contains(Metrics, percentile) {
+				all = append(all, percentile)
+			}
 		}
 	case m.Counted:
 		counted, _ := work.Find(m.Name) // the table is made of those
@@ -91,6 +94,13 @@ func Figures(f Facts, stated []Claim) map[string]units.Quantity {
 	for _, c := range stated {
 		add(c, f)
 	}
+	for _, member := range f.Recording.Members {
+		own := Claim{Metric: Metric{OfMembers: true}, Member: member.Node}.narrow(f) // selecting its statuses once saves time
+		own.histograms = map[[2]string]*latency.Histogram{}
+		for _, c := range memberSubjects(member.Node, phases) {
+			add(c, own)
+		}
+	}
 	f.histograms = map[[2]string]*latency.Histogram{}
 	measuredAs := map[string]string{} // for a set of operations, the first name that stood for it
 	for _, c := range Subjects(f.Recording.Ops) {
@@ -121,6 +131,23 @@ func Figures(f Facts, stated []Claim) map[string]units.Quantity {
 	return figures
 }
 
+// memberSubjects returns the figures that each member has of its own. Only those of its operations are also measured by phase.
+func memberSubjects(member history.NodeID, phases []string) (all []Claim) {
+	stored := []string{"rate", "error_rate", "p50", "p90", "p99", "max", "mean", "unavailable.max"}
+	for _, c := range Subjects(nil) {
+		c.Member = member
+		switch {
+		case c.Op == latency.All && slices.Contains(stored, c.Metric.Name):
+			for _, c.Phase = range phases {
+				all = append(all, c)
+			}
+		case c.Op == "" && (c.Metric.OfMembers || slices.Contains(stored, c.Metric.Name)):
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
 // figure measures what a claim is about, with the function that also judges it.
 func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	m := c.Metric
@@ -131,7 +158,7 @@ func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	quantity = m.Unit.Quantity(j.Value)
 	quantity.AtLeast = j.AtLeast
 	// A high percentile of a few faults is just their maximum.
-	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && float64(j.N)*(1-m.Quantile) < .999
+	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && m.Quantile < 1 && float64(j.N)*(1-m.Quantile) < .999
 	meaningless := j.unsupported || j.AtLeast && m.Unit == Duration && j.Value < float64(LeastBound)
 	return quantity, !redundant && !meaningless && !math.IsNaN(j.Value) && !math.IsInf(j.Value, 0)
 }

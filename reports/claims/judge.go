@@ -73,12 +73,15 @@ type Facts struct {
 	Unavailable     func(phase string) (longest time.Duration, ok bool)
 	WriteGap        func(phase string) (longest time.Duration, ok bool)
 	WatchLag        *latency.Histogram
+	ExpiryLag       *latency.Histogram
 	ElectionTimeout time.Duration
 	Checks          []checker.Result
 	Statuses        []history.Status // with what the members used
 	Work            *work.Counts     // nil = it wasn't counted
 	// Gaps returns the longest few gaps of a metric such as write_gap.max in a phase.
 	Gaps func(metric, phase string) []Recovery
+	// MemberGaps returns the longest few times in a phase in which no operation succeeded on a member, the longest first.
+	MemberGaps func(member history.NodeID, phase string) []Recovery
 	// Untrusted says why Whitewater may have added any amount to the latencies.
 	Untrusted string
 	// Late says that the load generator was notably late, by its slips or by a pause for garbage collection of LongestPause.
@@ -156,6 +159,9 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
 	j.trimInterval(f.Recording)
+	if c.Metric.Name == "rate" && c.Unit == Rate && j.final && !math.IsNaN(j.Value) {
+		j.Value = f.Recording.Rate(c.Op, c.Phase) // as reports show it; the interval only rests on whole seconds
+	}
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
 	}

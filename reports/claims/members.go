@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -67,6 +68,23 @@ func peak(of func(Used) int64) measure {
 		j.exactly(float64(most))
 		j.Why = string(node)
 	}
+}
+
+// database is the largest of the sizes that the members reported last in the claim's phase.
+func (j *Judged) database(f Facts) {
+	r, sizes := f.Recording, map[history.NodeID]int64{}
+	for i := range f.Statuses {
+		s := &f.Statuses[i]
+		inPhase := j.Phase == latency.All || history.PhaseAt(r.Phases, s.At) == j.Phase
+		if s.DBBytes > 0 && s.At <= r.Start+r.Length && inPhase {
+			sizes[s.Node] = s.DBBytes
+		}
+	}
+	if j.N = int64(len(sizes)); j.N == 0 {
+		j.unmeasured()
+		return
+	}
+	j.exactly(float64(slices.Max(slices.Collect(maps.Values(sizes)))))
 }
 
 // quotient is what all members used in the full seconds of the phase, divided by a count; nil = that of answered operations.

@@ -46,7 +46,7 @@ type definition struct {
 // measure finds the value of a claim's metric, and the range that it lies in.
 type measure func(*Judged, Facts)
 
-var table = slices.Concat(operationMetrics, faultMetrics(), runMetrics, workMetrics(), []definition{
+var table = slices.Concat(operationMetrics, faultMetrics(), runMetrics, lagMetrics, workMetrics(), []definition{
 	{Metric{Name: "checks", Unit: Truth, OfChecks: true, Timeless: true, Doc: "every check passes; checks.NAME: the named check passes"},
 		func(j *Judged, f Facts) { j.checks(f.Checks) }},
 })
@@ -92,7 +92,7 @@ var runMetrics = []definition{
 		Doc: "number of leader changes"},
 		(*Judged).leaderChanges},
 	{Metric{Name: "unavailable.max", Unit: Duration, Gap: true, Timeless: true,
-		Doc: "longest time without a successful operation"},
+		Doc: "longest time without a successful operation, in the cluster or on one member"},
 		func(j *Judged, f Facts) { j.span(f, f.Unavailable, "no operation was sent") }},
 	{Metric{Name: "write_gap.max", Unit: Duration, Gap: true, Timeless: true,
 		Doc: "longest time in which no write was acknowledged"},
@@ -100,9 +100,6 @@ var runMetrics = []definition{
 	{Metric{Name: "lost_writes", Unit: Number, OfChecks: true, WholeRun: true, Timeless: true,
 		Doc: "number of acknowledged writes that the final reads prove lost, even if the store's guarantees allow that"},
 		(*Judged).lostWrites},
-	{Metric{Name: "watch.lag.p99", Unit: Duration, WholeRun: true, Quantile: .99, Negligible: .001,
-		Doc: "time from sending a write until a watcher receives its event"},
-		func(j *Judged, f Facts) { j.distribution(f.WatchLag, "no watched write") }},
 	{Metric{Name: "slip.p99", Unit: Duration, WholeRun: true, Quantile: .99,
 		Doc: "how late the load generator sent operations although a client was free"},
 		func(j *Judged, f Facts) { j.distribution(f.Recording.Slips, "no operation was sent") }},
@@ -118,6 +115,9 @@ var runMetrics = []definition{
 	{Metric{Name: "members.written_per_op", Unit: Bytes, OfMembers: true, Label: "written per operation", Chinese: "每次操作写入量",
 		Doc: "bytes that all members wrote to their disks per completed operation"},
 		quotient(func(u Used) int64 { return u.Written }, nil)},
+	{Metric{Name: "members.database", Unit: Bytes, OfMembers: true, Label: "database", Chinese: "数据库",
+		Doc: "size of the largest member's database at the end of the load, if the members report it"},
+		(*Judged).database},
 	{Metric{Name: "members.fsync.mean", Unit: Duration, OfMembers: true, Label: "fsync, average", Chinese: "fsync 平均",
 		Doc: "mean fsync duration of etcd's WAL, from its /metrics"},
 		quotient(func(u Used) int64 { return int64(u.FsyncTime) }, func(u Used) int64 { return Sum(u.Fsyncs) })},

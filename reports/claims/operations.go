@@ -53,7 +53,9 @@ func (j *Judged) percentile(f Facts) {
 		j.wait(float64(len(s)) * (latency.LeastBeyond/tail - 1))
 		return
 	}
-	if j.estimate(s, quantile(q)); math.IsNaN(j.Lo) {
+	j.estimate(s, quantile(q))
+	j.centerOn(h.Quantile(q))
+	if math.IsNaN(j.Lo) {
 		return
 	}
 	j.Lo = max(j.Lo, quantileOf(s.waits(), surely(q)))
@@ -68,6 +70,13 @@ func (j *Judged) percentile(f Facts) {
 	if j.observed || math.IsInf(j.Hi, 1) {
 		j.unserved(r)
 	}
+}
+
+// centerOn moves an estimate to the value that reports show. A sample has the lower ends of a histogram's buckets, so it is up to one
+// bucket below that.
+func (j *Judged) centerOn(figure time.Duration) {
+	shift := float64(figure) - j.Value
+	j.Value, j.Lo, j.Hi = float64(figure), j.Lo+shift, j.Hi+shift
 }
 
 // surely is a lower quantile of which the value is hardly ever above the true q-quantile, however unequal a phase's parts
@@ -179,6 +188,7 @@ func (j *Judged) mean(f Facts) {
 	}
 	s := latencies(r, j.filter(), false)
 	j.estimate(s, sample.average)
+	j.centerOn(h.Mean())
 	if math.IsNaN(j.Lo) || !j.AtLeast && j.served(r) >= 1-errorShare {
 		return
 	}

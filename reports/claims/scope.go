@@ -22,11 +22,11 @@ const memberPrefix = "member="
 var memberPattern = regexp.MustCompile(`^(n[0-9]+|` + memberPrefix + `[\w.:-]+)$`)
 
 func (p *parser) member(text string, at int) *Error {
-	wrong := &Error{At: at, Len: len(text), Allowed: "one member, for a metric of operations or resource usage in a single run, such as read.p99{n2}"}
+	wrong := &Error{At: at, Len: len(text), Allowed: "one member, for a metric of operations, resource usage, or unavailable.max in a single run, such as read.p99{n2}"}
 	switch m := p.claim.Metric; {
 	case p.noWindow:
 		wrong.Problem = "a difference between runs can't be limited to a member"
-	case !m.PerOp && !m.OfMembers:
+	case !m.PerOp && !m.OfMembers && m.Name != "unavailable.max":
 		wrong.Problem = m.Name + " is measured for the whole cluster"
 	case p.claim.Member != "":
 		wrong.Problem = "a claim can only name one member"
@@ -68,17 +68,36 @@ func (c Claim) narrow(f Facts) Facts {
 	case c.Metric.OfMembers:
 		f.Statuses = slices.DeleteFunc(slices.Clone(f.Statuses), func(s history.Status) bool { return s.Node != c.Member })
 	case f.OfMember == nil:
-		f.Recording = latency.Measure(&history.History{})
+		f.Recording, f.Unavailable = latency.Measure(&history.History{}), nil
 	default:
 		f.Recording, f.Planned = f.OfMember(c.window()), nil
+		f.narrowGaps(c.Member)
 	}
 	return f
 }
 
+// narrowGaps replaces the cluster's times without a successful operation with those of a member.
+func (f *Facts) narrowGaps(member history.NodeID) {
+	if f.MemberGaps == nil || !slices.Contains(f.Members, member) || f.Recording.Count(latency.Filter{Outcomes: latency.Every}) == 0 {
+		f.Unavailable = nil
+		return
+	}
+	f.Gaps = func(_, phase string) []Recovery { return f.MemberGaps(member, phase) }
+	f.Unavailable = func(phase string) (time.Duration, bool) {
+		gaps := f.MemberGaps(member, phase)
+		return time.Duration(gaps[0].lower()), f.Recording.Span(phase) > 0
+	}
+}
+
 // doubtScope keeps a claim from being met by only a part of what it is about. The rest isn't expected to make up for a miss.
+// A member that got no requests may have been available in its gaps.
 func (j *Judged) doubtScope(whole Facts) {
 	measured := j.evidence().Measured
-	if why := j.missingPart(whole); why != "" && (j.Holds(measured.Lo) || j.Holds(measured.Hi)) {
+	switch why := j.missingPart(whole); {
+	case why == "":
+	case j.Metric.Gap:
+		j.doubt(bounds.Scope, bounds.Between(0, j.Value), why)
+	case j.Holds(measured.Lo) || j.Holds(measured.Hi):
 		j.doubt(bounds.Scope, bounds.Unlimited, why)
 	}
 }
@@ -106,9 +125,9 @@ func (j *Judged) missingPart(whole Facts) string {
 	case r == nil: // the load still runs
 	case j.To > r.Length+slack:
 		return fmt.Sprintf("the load ended after %s, before the end of the time window", ShowDuration(r.Length))
-	case j.Member != "" && j.Metric.PerOp && r.LeftShare() > errorShare:
+	case j.Member != "" && !j.Metric.OfMembers && r.LeftShare() > errorShare:
 		return fmt.Sprintf("%s operations were never sent, and some may have been meant for %s", Thousands(r.LeftCount()), j.Member)
-	case j.Member != "" && j.Metric.Unit == Share:
+	case j.Member != "" && (j.Metric.Unit == Share || j.Metric.Gap):
 		flow := j.narrow(whole).Recording.Flow(j.Op, j.Phase) // its load may be held back, or its clients may stay with another leader
 		if seconds := longestLull(flow, flow.Due); seconds > 0 {
 			return fmt.Sprintf("%s got no requests for %d s, so its availability in that time is unknown", j.Member, seconds)

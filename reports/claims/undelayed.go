@@ -48,7 +48,7 @@ func (j *Judged) undelayed(f Facts) float64 {
 		t := faultTimings[timing]
 		value, _ := t.statistic(m, t.trials(f), func(r Recovery) float64 { return undelayedEvent(f, r.From, r.lower()) })
 		return value
-	case m.Timeless:
+	case m.Timeless && !m.WholeRun:
 		return j.undelayedGap(f)
 	case !m.PerOp || m.Name == "stddev": // nothing says in which seconds the slow ones were
 		r := f.Recording

@@ -23,7 +23,7 @@
       <failure type="claim" message="measured 2.80 s: kill n1 (leader)"></failure>
     </testcase>
     <testcase classname="register-chaos.seed=42.claims" name="read.p99{quiet} &lt; 1.94ms" time="0" file="scenarios/register-chaos.yaml">
-      <error type="unknown" message="measured 1.93 ms 1.77 ms – 2.09 ms: the confidence interval includes the threshold; run ~650 s longer"></error>
+      <error type="unknown" message="measured 1.93 ms 1.77 ms – 2.10 ms: the confidence interval includes the threshold; run ~650 s longer"></error>
     </testcase>
     <testcase classname="register-chaos.seed=42.faults" name="clock" time="0">
       <skipped message="not tested: clock: no CAP_SYS_TIME"></skipped>
