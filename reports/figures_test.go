@@ -21,9 +21,9 @@ func TestOneNumberForOneThing(t *testing.T) {
 	s := reports.Summarise(h, example.Passed(h), reports.Options{})
 	rate := summary.PerSecond(s.Throughput())
 	for name, wants := range map[string][]string{
-		"text":     {"4,000 operations", "4,001 recorded operations", "throughput " + rate},
-		"markdown": {"4,000 operations", "Throughput: " + rate},
-		"html":     {">operations</span></dt><dd>4,000<", ">throughput</span></dt><dd>" + rate, ">" + rate + " over the whole load"},
+		"text":     {"4,000 operations", "4,001 recorded operations", " " + rate + " "},
+		"markdown": {"4,000 operations", "| all | " + rate},
+		"html":     {">4,000 operations<", "</span> " + rate + "</td>", ">" + rate + " over the whole load"},
 		"json":     {`"operations": 4000`, fmt.Sprint(`"throughput": `, s.Throughput()), fmt.Sprint(`"achieved": `, s.Throughput())},
 		"metrics":  {fmt.Sprint("\nwhitewater_throughput ", s.Throughput())},
 	} {

@@ -18,6 +18,7 @@ type experiment struct {
 	refused  [2]time.Duration         // from when until when all writes fail
 	statuses func(s *history.Status)  // changes what a member says
 	change   func(h *history.History) // changes the rest
+	figures  map[string]string        // by name, as reports show them
 	want     map[string][]string      // by format
 	absent   []string                 // from the text
 }
@@ -66,24 +67,21 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 	for name, e := range map[string]experiment{
 		"a long injection hardly stops writes": {
 			faults: defrag, refused: [2]time.Duration{4 * sec, 4200 * ms}, statuses: silent("running", 3, 6, "n1"),
-			want: map[string][]string{
-				"text":     {"writes resumed within 226 ms · slowest: defrag n1 at 3.00 s"},
-				"markdown": {"| defrag n1 | 3.00 s | 3.00 s | ✓ | 0 | 226 ms | 1.10 s |"},
-				"json":     {`"active": 5.99`},
-			},
-			absent: []string{"silence", "majority"},
+			figures: map[string]string{"recovery": "226 ms", "leader_gap": "0", "unavailable": "210 ms"},
+			want:    map[string][]string{"json": {`"active": 5.99`, `"recovered_s": 1.1`, `"error_rate": 0.0666`}},
+			absent:  []string{"majority"},
 		},
 		"writes stop in the middle of a long injection": {
 			faults: defrag, refused: [2]time.Duration{3500 * ms, 5500 * ms},
-			want: map[string][]string{"text": {"writes resumed within 2.03 s"}},
+			figures: map[string]string{"recovery": "2.03 s"},
 		},
 		"writes stay away after the healing": {
 			faults: "fault 0 [2s 2s 3s 3s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{2 * sec, 7 * sec},
-			want: map[string][]string{"text": {"outage no write succeeded for 4.00 s after the fault was healed"}},
+			figures: map[string]string{"recovery": "5.00 s", "write_gap": "5.01 s"},
 		},
 		"writes only stop after the healing": {
 			faults: "fault 0 [2s 2s 4s 4s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{5 * sec, 8 * sec},
-			want: map[string][]string{"text": {"the outage began at 5.0"}},
+			want: map[string][]string{"text": {"write_gap 3.01 s at 4.99 s"}},
 		},
 		"writes stop a second time": {
 			faults: "fault 0 [2s 2s 3s 3s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{2 * sec, 3 * sec},
@@ -92,10 +90,8 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 					h.Ops[i].Result = history.Result{Outcome: history.Fail}
 				}
 			},
-			want: map[string][]string{
-				"text": {"writes resumed within 5.01 s", "writes stopped 2 times, from 2.00 s until 7.01 s"},
-				"json": {`"first_ok_s": 1.001`, `"resumed_s": 5.011`},
-			},
+			figures: map[string]string{"recovery": "5.01 s", "write_gap": "3.01 s"},
+			want:    map[string][]string{"json": {`"first_ok_s": 1.001`, `"resumed_s": 5.011`}},
 		},
 		"no write is sent while the clients wait": {
 			faults: "fault 0 [2s 2s 9s 9s] kill n1 nodes=(n1) took-effect", statuses: silent("killed", 2, 3, "n1"),
@@ -103,7 +99,8 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				h.Ops[199].Return, h.Ops[199].Result = 7*sec, history.Result{}
 				h.Ops = slices.Delete(h.Ops, 200, 699)
 			},
-			want: map[string][]string{"text": {"may have been back 5.00 s before clients noticed, because no write was sent", "no leader for 1.00 s"}},
+			figures: map[string]string{"leader_gap": "1.00 s"},
+			want:    map[string][]string{"text": {"≤ 5.00 s"}, "json": {`"resumed_at_least_s": 0`}},
 		},
 		"another tool's fault": {
 			faults: defrag, change: func(h *history.History) { h.Meta.Target = "import" }, absent: []string{"took effect"},
@@ -115,14 +112,14 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 					h.Ops[i].Process, h.Ops[i].Due = 1, h.Ops[i].Call/2
 				}
 			},
-			want: map[string][]string{"text": {"from sending, without the wait for a free client: write 100/s 1.00 ms"}, "html": {"without the wait"}},
+			want: map[string][]string{"text": {"from sending p50 p90 p99 max mean write 1.00 ms"}, "brief": {"from sending 1.00 ms"}},
 		},
 		"Whitewater changed settings": {
 			change: func(h *history.History) { h.Meta.Overrides = []string{"--max-wals=0"} },
 			want:   map[string][]string{"text": {"overrides --max-wals=0"}, "html": {"--max-wals=0"}, "json": {"--max-wals=0"}},
 		},
 		"the load ends during an injection": {
-			faults: "fault 0 [8s 11s 11s 11s] defrag leader nodes=(n1) took-effect", absent: []string{"no successful write"},
+			faults: "fault 0 [8s 11s 11s 11s] defrag leader nodes=(n1) took-effect", absent: []string{"≥"},
 		},
 		"a silent leader loses its term": {
 			faults: defrag,
@@ -131,11 +128,11 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 					s.Term = 3
 				}
 			},
-			want: map[string][]string{"markdown": {"| ✓ | 3.00 s |"}},
+			figures: map[string]string{"leader_gap": "3.00 s"},
 		},
 		"a paused leader leads nobody": {
 			faults: "fault 0 [3s 3s 4s 4s] pause leader nodes=(n1) took-effect", statuses: silent("paused", 3, 4, "n1"),
-			want: map[string][]string{"markdown": {"| pause n1 | 3.00 s | 1.00 s | ✓ | 1.00 s |"}}, absent: []string{"majority"},
+			figures: map[string]string{"leader_gap": "1.00 s"}, absent: []string{"majority"},
 		},
 		"a majority is stopped": {
 			faults:  "fault 0 [4s 5s 11s 11s] stop n2,n3 nodes=(n2 n3) took-effect killed=(n2)",
@@ -145,12 +142,12 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				"text": {
 					"killed n2 did not shut down in time after stop at 4.00 s",
 					"majority lost for 5.00 s, from 5.00 s until the load ended: 2 of 3 members down or cut off (n2, n3)",
-					"silence no operation succeeded for 5.01 s, from 4.99 s until the load ended",
-					"no successful write after stop n2 n3 at 4.00 s", "200 operations were never sent, because",
+					"200 operations were never sent, because",
 				},
 				"markdown": {"- majority: lost for 5.00 s"}, "html": {"lost for 5.00 s"},
 			},
-			absent: []string{"did not keep up"},
+			figures: map[string]string{"unavailable": "≥ 5.01 s", "recovery": "≥ 5.01 s"},
+			absent:  []string{"did not keep up"},
 		},
 		"the store falls behind long after an outage": {
 			faults: "fault 0 [1s 1s 2s 2s] partition n2,n3 nodes=(n2 n3) took-effect",
@@ -158,7 +155,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			want:   map[string][]string{"text": {"majority lost for 1.00 s, from 1.00 s until 2.00 s", "did not keep up"}},
 		},
 		"a rest is not a silence": {
-			refused: [2]time.Duration{2 * sec, 8 * sec}, absent: []string{"silence"},
+			refused: [2]time.Duration{2 * sec, 8 * sec}, figures: map[string]string{"unavailable": "11.0 ms"},
 			change: func(h *history.History) { h.Meta.RestStart, h.Meta.RestEnd = 2*sec, 8*sec },
 		},
 		"a member exits": {
@@ -173,7 +170,8 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				h.Watches = []history.Watch{{Node: "n1", Purpose: "load", Resumes: -1, Responses: slices.Repeat([]history.WatchResponse{late}, 500)}}
 				h.Meta.Workload, h.Meta.Clients = "watch-latency", 1
 			},
-			want: map[string][]string{"text": {"1 client · 1 watch", "watch lag p50 7.00 ms, p99 7.00 ms from sending a write to its event"}},
+			figures: map[string]string{"watch.lag.p50": "7.00 ms", "watch.lag.p99": "7.00 ms", "watch.lag": "7.00 ms"},
+			want:    map[string][]string{"text": {"1 client · 1 watch"}},
 		},
 		"the load used a level": {
 			change: func(h *history.History) {
@@ -197,6 +195,11 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 					t.Fatal(err)
 				}
 				return strings.Join(strings.Fields(out.String()), " ")
+			}
+			for name, want := range e.figures {
+				if got, _ := s.Document().Measure(name); got.String() != want || !strings.Contains(write("brief"), want) {
+					t.Errorf("%s is %s, and the result should show %s:\n%s", name, got, want, write("brief"))
+				}
 			}
 			for format, wants := range e.want {
 				for _, want := range wants {

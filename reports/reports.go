@@ -62,6 +62,9 @@ var Formats = []Format{
 	one("text", "summary.txt", "the result as the terminal shows it with --verbose", func(w io.Writer, s *Summary) error {
 		return terminal.WriteResult(w, s, terminal.Style{Verbose: true})
 	}),
+	one("brief", "result.txt", "the result as a terminal with 80 columns shows it", func(w io.Writer, s *Summary) error {
+		return terminal.WriteResult(w, s, terminal.Style{Width: 80})
+	}),
 	one("json", "verdict.json", "the machine-readable result, for CI jobs", writeVerdict),
 	one("markdown", "summary.md", "a step summary or a comment on a pull request", ci.WriteMarkdown),
 	one("html", "report.html", "the report as a single, self-contained HTML file", html.Write),

@@ -74,8 +74,7 @@ func noteOnMembers(l *scenarios.Load, members int) string {
 	if l.Clients.For(members) < even {
 		flags += fmt.Sprint(" --clients ", even)
 	}
-	return fmt.Sprintf("%s, because each connection goes to one member; etcd's benchmark spreads them evenly, and so does %s; "+
-		"which member is the leader varies between runs, unless you give --target-leader", got, flags)
+	return fmt.Sprintf("%s; %s spreads them evenly, as etcd's benchmark does, and --target-leader sends all to the leader", got, flags)
 }
 
 // uniqueBytes is about how long a value must be to name its run, its client, and its number.

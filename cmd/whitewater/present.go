@@ -50,7 +50,7 @@ func addOutputs(cmd *cobra.Command) *outputs {
 	}
 	o.noGitHub = cmd.Flags().Bool("no-github", false, "in a GitHub workflow, write no step summary, outputs, or annotations")
 	o.color = wordFlag(cmd, "color", "", "when to use colors", "auto", "always", "never")
-	o.verbose = cmd.Flags().Bool("verbose", false, "show all details of the result, and not only what fits on one screen")
+	o.verbose = cmd.Flags().Bool("verbose", false, "print all rows and columns of the result, and further details")
 	o.open = cmd.Flags().Bool("open", false, "open the report in a browser")
 	o.allow = allowFlag(cmd, "outcomes that also exit 0: unknown, claim (a missed claim)")
 	return o

@@ -18,6 +18,7 @@ func showCommand(a *app) *cobra.Command {
 	}
 	root := storeFlag(cmd)
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
+	verbose := cmd.Flags().Bool("verbose", false, "print all rows and columns of the result, and further details")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[format.value]
 		if len(args) == 0 {
@@ -30,6 +31,9 @@ func showCommand(a *app) *cobra.Command {
 				return err
 			}
 			data, err := run.Read(file)
+			if brief, missing := run.Read("result.txt"); missing == nil && format.value == "text" && !*verbose { // older runs only have the full text
+				data = brief
+			}
 			if err != nil {
 				return usagef("run %s has no %s; to create it, run: %s check %s%s", run.ID(), file, followup.Invocation(), run.ID(), followup.StoreOption(*root))
 			}

@@ -157,7 +157,7 @@ func TestMarkdownEscapes(t *testing.T) {
 			t.Errorf("%q got through:\n%s", bad, got)
 		}
 	}
-	if strings.Count(got, "```") != 2 {
+	if strings.Count(got, "```") != 4 { // the proof and the charts
 		t.Errorf("the code block was broken:\n%s", got)
 	}
 }
@@ -181,7 +181,7 @@ func TestForeignHistory(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	got = text(t, func(w io.Writer) error { return ci.WriteMarkdown(w, s) })
-	if want := "## ❌ VIOLATION\n\nkey x: lost\n\n0 operations · 0 faults · exit 1\n\n"; !strings.HasPrefix(got, want) {
+	if want := "## ❌ VIOLATION\n\nkey x: lost\n\nexit 1\n\n"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to begin with %q", got, want)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
@@ -11,22 +12,23 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
 // MarkdownBytes is the most that a step summary may be, so that the same text serves as a comment on a pull request
 // (65,536 characters at most).
 const MarkdownBytes = 60 << 10
 
-// WriteMarkdown writes a run as GitHub-flavoured Markdown, for a step summary or a comment. Sections that do not fit are
-// left out from the end, with a note.
+// WriteMarkdown writes a run as GitHub-flavoured Markdown, for a step summary or a comment. It has the blocks of the terminal's result.
+// Sections that do not fit are left out from the end, with a note.
 func WriteMarkdown(w io.Writer, s *summary.Summary) error {
+	r := result.Brief(s)
 	_, err := io.WriteString(w, capped([]string{
-		head(s), scopeList(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), checkTable(s),
-		WorkTable(s), throughput(s), latencyTable(s), faultTable(s), trustLine(s), again(s),
+		head(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), trustLine(s), list(r.Tested),
+		table(r.Operations), WorkTable(s), charts(s, r.Histogram), list(r.Gaps), table(r.Faults), table(r.Members), table(r.Errors), list(r.Observed),
+		checkTable(s), again(s),
 	}))
 	return err
 }
@@ -58,13 +60,12 @@ func head(s *summary.Summary) string {
 	if s.Meta.Scenario != "" {
 		title += ": " + escape.Markdown(s.Meta.Scenario)
 	}
-	facts := fmt.Sprintf("%s operations · %d faults", claims.Thousands(int64(s.Operations())), len(s.Faults))
-	if leaders := s.SayLeaders(); leaders != "" {
-		facts += " · " + leaders
-	}
-	facts += fmt.Sprintf(" · exit %d", s.Exit)
+	facts := fmt.Sprintf("exit %d", s.Exit)
 	if s.Meta.Target != "" { // else the history of another tool, which doesn't name its cluster
 		facts = fmt.Sprintf("%s × %d · seed %d · %s", escape.Markdown(s.Meta.System()), len(s.Meta.Nodes), s.Meta.Seed, facts)
+	}
+	if opinion := summary.Opinion(s); opinion != nil {
+		facts += " · Porcupine " + escape.Markdown(summary.SayOpinion(opinion))
 	}
 	reason := escape.Markdown(s.Reason)
 	if c := s.Headline(); c != nil {
@@ -76,15 +77,15 @@ func head(s *summary.Summary) string {
 	return title + "\n\n" + reason + "\n\n" + facts + "\n\n"
 }
 
-// scopeList says what the run measured, and what it observed.
-func scopeList(s *summary.Summary) (list string) {
-	for _, line := range append(s.Scope(), s.Observed()...) {
-		list += "- " + line.Name + ": " + escape.Markdown(strings.Join(line.Parts, " · ")) + "\n"
+// list returns an item for each named line.
+func list(lines []summary.Scope) (text string) {
+	for _, line := range lines {
+		text += "- " + line.Name + ": " + escape.Markdown(strings.Join(line.Parts, " · ")) + "\n"
 	}
-	if list == "" {
+	if text == "" {
 		return ""
 	}
-	return list + "\n"
+	return text + "\n"
 }
 
 // NextStep is the next step in Markdown; "" if there is none.
@@ -173,68 +174,46 @@ func counterexampleBlock(s *summary.Summary) string {
 	return b.String() + s.Clock() + "\n```\n\n**Why this is wrong:** " + escape.Markdown(c.Rule) + "\n\n"
 }
 
-func throughput(s *summary.Summary) string {
-	const columns = 80
-	ended, step := s.Latency.Ended, 1
-	for len(ended) > columns*step {
-		step *= 2
-	}
-	var rates []int64
-	for seconds := range slices.Chunk(ended, step) {
-		rates = append(rates, seconds[0].OK)
-	}
-	if len(rates) == 0 || s.Work != nil {
+func table(t result.Table) string {
+	if len(t.Rows) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("`%s`\n\nThroughput: %s.\n\n", terminal.Sparkline(rates), escape.Markdown(s.Story))
+	text, rule := "|", "|"
+	for _, column := range t.Columns {
+		text += " " + escape.Markdown(column.Name) + " |"
+		rule += map[bool]string{true: "---|", false: "--:|"}[column.Text]
+	}
+	text += "\n" + rule + "\n"
+	for _, row := range t.Rows {
+		for _, cell := range row {
+			text += "| " + escape.Markdown(cell.Text) + " "
+		}
+		text += "|\n"
+	}
+	if len(t.Notes) > 0 {
+		text += "\n" + escape.Markdown(strings.Join(t.Notes, " · ")) + "\n"
+	}
+	return text + "\n"
 }
 
-func latencyTable(s *summary.Summary) string {
-	if s.Work != nil {
+// charts draws the histogram, and the throughput over time with the faults.
+func charts(s *summary.Summary, h result.Histogram) string {
+	const columns, longestBar = 80, 50
+	if len(h.Bars) == 0 {
 		return ""
 	}
-	var b strings.Builder
-	for _, op := range s.Latency.Ops {
-		for _, phase := range []string{latency.Quiet, latency.Faulty, latency.Recovery} {
-			due, send := s.Latency.Latency(op, phase, latency.Due), s.Latency.Latency(op, phase, latency.Send)
-			if due.Count() == 0 {
-				continue
-			}
-			fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s | %s |\n", op, phase, claims.Thousands(s.Latency.Count(latency.Filter{Op: op, Phase: phase})), claims.ShowQuantile(due, .5),
-				claims.ShowQuantile(due, .99), claims.ShowQuantile(due, .999), claims.ShowQuantile(due, 1), claims.ShowQuantile(send, .99))
+	lines := []string{strings.TrimSuffix("latency, "+h.Phase, ", ")}
+	for _, bar := range h.Bars {
+		line := fmt.Sprintf("%9s  %7s  %s", bar.Label, bar.Share, strings.Repeat("■", int(math.Round(longestBar*bar.Length))))
+		lines = append(lines, strings.TrimRight(line, " "))
+	}
+	if chart, drawn := result.ChartOf(s, columns); drawn {
+		lines = append(lines, "", "rate", chart.Start+chart.Rate+chart.End)
+		for _, lane := range chart.Lanes {
+			lines = append(lines, strings.Repeat(" ", len(chart.Start))+strings.ReplaceAll(lane, "`", "'"))
 		}
 	}
-	if b.Len() == 0 {
-		return ""
-	}
-	loop := "open loop: measured from the planned start"
-	if !s.Latency.Open {
-		loop = "closed loop: measured from the send time"
-	}
-	return "| operation | phase | ok | p50 | p99 | p99.9 | max | p99 from sending |\n|---|---|--:|--:|--:|--:|--:|--:|\n" + b.String() + "\nLatency, " + loop + ".\n\n"
-}
-
-func faultTable(s *summary.Summary) string {
-	if len(s.Faults) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	b.WriteString("| fault | at | for | took effect | without a leader | writes resumed | back at 90 % | failover | catch-up |\n|---|--:|--:|---|--:|--:|--:|--:|--:|\n")
-	for _, f := range s.Notable() {
-		effect := "✓"
-		if f.Unverified {
-			effect = "not verified"
-		} else if !f.TookEffect {
-			effect = "✗ **no**"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s | %s | %s | %s |\n", escape.Markdown(s.Describe(f.Fault)), s.Moment(f.Begin()),
-			claims.ShowDuration(f.Over()-f.Begin()), effect, claims.ShowDuration(f.LeaderGap), summary.ShowRecovery(f.Resumed), summary.ShowRecovery(f.Back),
-			summary.ShowFailover(f), escape.Markdown(summary.ShowCatchUp(f)))
-	}
-	if more := len(s.Faults) - summary.FaultsShown; more > 0 {
-		fmt.Fprintf(&b, "\nThese had no effect or took longest to recover from; faults.jsonl has %s more.\n", claims.Thousands(int64(more)))
-	}
-	return b.String() + "\n"
+	return "```text\n" + strings.Join(lines, "\n") + "\n```\n\n"
 }
 
 // Untested returns a Markdown paragraph for each gap.

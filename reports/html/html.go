@@ -76,7 +76,7 @@ func write(w io.Writer, name, library string, page any, data []byte, more ...str
 	// Nothing may be loaded, and nothing may run or style the page but what is in it from the start: a recorded value
 	// that found its way into the markup would still be dead.
 	policy := fmt.Sprintf("default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; style-src %s; script-src %s %s", hash(style), hash(library), hash(script))
-	t, err := template.New(name).Funcs(Texts).Funcs(template.FuncMap{"t": word, "cell": cell, "mark": mark, "when": story.When}).ParseFS(assets, "assets/*.gohtml")
+	t, err := template.New(name).Funcs(Texts).Funcs(template.FuncMap{"t": word, "cell": cell, "mark": mark, "percent": barPercent, "when": story.When}).ParseFS(assets, "assets/*.gohtml")
 	if err != nil {
 		return fmt.Errorf("parse page: %w", err)
 	}

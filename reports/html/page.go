@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -28,7 +29,7 @@ type page struct {
 	Gaps         []history.Coverage // those beside the verdict; the coverage record has all of them
 	Overview     overview
 	Facts        []fact
-	Lines        []summary.Scope // what was measured and observed
+	Full         result.Result // for the sections below the overview
 	Checks       []checkRow
 	Claims       []claimRow
 	Findings     []finding
@@ -36,10 +37,8 @@ type page struct {
 	Lanes        []lane
 	Merged       bool // some lanes are
 	TimeAxis     []tick
-	Faults       []faultRow
 	SomeFaults   string // says that these aren't all
 	Percentiles  []percentileRow
-	ByMember     []shareRow
 	Omission     string
 	Outcomes     []outcomeRow
 	Members      []memberRow
@@ -91,7 +90,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	}
 	p.Tested, p.Facts, p.Cause = tested(s), facts(s), newCauseView(s.Cause)
 	p.Overview = newOverview(s, folder)
-	p.Lines = append(s.Scope(), s.Observed()...)
+	p.Full = result.Full(s)
 	p.Gaps = briefGaps(s)
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {
@@ -118,12 +117,11 @@ func newPage(s *summary.Summary, folder string) *page {
 	}
 	p.Lanes, p.TimeAxis = lanes(s), timeAxis(s)
 	p.Merged = slices.ContainsFunc(s.Lanes, crowded)
-	if p.Faults = faultRows(s); len(p.Faults) < len(s.Faults) {
+	if len(s.Faults) > summary.FaultsShown {
 		p.SomeFaults = fmt.Sprintf("The charts and the table show %d of %d faults: those that had no effect or took longest to recover from. faults.jsonl has all.",
-			len(p.Faults), len(s.Faults))
+			summary.FaultsShown, len(s.Faults))
 	}
-	p.Percentiles, p.ByMember = percentileRows(s), shareRows(s)
-	p.Outcomes = outcomeRows(s)
+	p.Percentiles, p.Outcomes = percentileRows(s), outcomeRows(s)
 	p.Members, p.UsageCharts = memberRows(s), usageCharts(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
 	p.Aria, p.Marked = aria(s), violationTime(s) != nil
@@ -177,48 +175,17 @@ func tested(s *summary.Summary) (parts []string) {
 	return parts
 }
 
-func facts(s *summary.Summary) (all []fact) {
-	if s.Timed() && s.Timeline == nil { // a simulated rate says nothing about a violation
-		pace := fact{"load", "closed loop"}
-		if s.Latency.Open {
-			pace = fact{"planned rate", summary.PerSecond(s.Latency.Offered)}
-		}
-		all = append(all, fact{"throughput fact", summary.PerSecond(s.Throughput())}, pace)
-	}
-	if s.Total > 0 {
-		all = append(all, fact{"operations", count(s.Operations())})
-		all = append(all, fact{"fault count", count(len(s.Faults))})
-		if len(s.Leaders) > 0 { // only statuses show them
-			all = append(all, fact{"leader changes", count(len(s.Leaders) - 1)})
-		}
-		if s.LeadersSeen > 0 {
-			all = append(all, fact{"leaders seen", count(s.LeadersSeen)})
-		}
-		if s.Elected != nil {
-			all = append(all, fact{"election count", count(s.Elected.Count)})
-		}
-	}
-	all = append(all, fact{"seed", fmt.Sprint(s.Meta.Seed)}, fact{"exit code", fmt.Sprint(s.Exit)})
+// facts identify a run.
+func facts(s *summary.Summary) []fact {
+	all := []fact{{"seed", fmt.Sprint(s.Meta.Seed)}, {"exit code", fmt.Sprint(s.Exit)}}
 	if !s.Meta.Epoch.IsZero() {
 		all = append(all, fact{"started", s.Meta.Epoch.UTC().Format("2006-01-02 15:04:05 UTC")})
-	}
-	if s.Meta.Data != "" {
-		all = append(all, fact{"data", s.Meta.Data})
-	}
-	if gap := s.WriteGap.Length(); gap > 0 {
-		all = append(all, fact{"write gap", claims.ShowDuration(gap)})
 	}
 	if s.Meta.KeyPrefix != "" {
 		all = append(all, fact{"key prefix", s.Meta.KeyPrefix})
 	}
 	if s.Meta.KeyPrefix != "" || s.Meta.RevisionOffset != 0 {
 		all = append(all, fact{"revision offset", fmt.Sprintf("+%d", s.Meta.RevisionOffset)})
-	}
-	if len(s.Meta.Settings) > 0 {
-		all = append(all, fact{"settings", strings.Join(s.Meta.Settings, " ")})
-	}
-	if len(s.Beside) > 0 {
-		all = append(all, fact{"beside", strings.Join(s.Beside, "; ")})
 	}
 	return all
 }

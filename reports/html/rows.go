@@ -2,43 +2,12 @@ package html
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
-	"github.com/whitewater-kv/whitewater/reports/plots"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
-
-type faultRow struct {
-	Text, Colour, At, For, Effect, Evidence, Leaderless, Resumed, Back string
-	Failover, CatchUp                                                  string
-	Step                                                               string
-	Output                                                             []string // of its command
-}
-
-func faultRows(s *summary.Summary) (rows []faultRow) {
-	for _, f := range s.Notable() {
-		row := faultRow{Text: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault), At: s.Moment(f.Begin()), For: claims.ShowDuration(f.Over() - f.Begin()), Effect: "no",
-			Evidence: summary.Clip(strings.Join(f.Evidence, "; "), 200), Leaderless: claims.ShowDuration(f.LeaderGap), Resumed: summary.ShowRecovery(f.Resumed), Back: summary.ShowRecovery(f.Back)}
-		row.Failover, row.CatchUp = summary.ShowFailover(f), summary.ShowCatchUp(f)
-		row.Step, row.Output = f.Step, f.Output
-		if f.TookEffect {
-			row.Effect = "yes"
-		} else if f.Unverified {
-			row.Effect = "unverified"
-		}
-		if f.Error != "" {
-			row.Evidence = strings.TrimPrefix(row.Evidence+"; "+summary.Clip(f.Error, 200), "; ")
-		}
-		if f.Back == 0 {
-			row.Back = "never fell"
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
 
 type percentileRow struct {
 	Op, Phase, From string
@@ -65,16 +34,6 @@ func percentileRows(s *summary.Summary) (rows []percentileRow) {
 				rows = append(rows, row)
 			}
 		}
-	}
-	return rows
-}
-
-// shareRow is the latency of one member.
-type shareRow struct{ Node, Sent, Quiet, Faulty string }
-
-func shareRows(s *summary.Summary) (rows []shareRow) {
-	for _, m := range s.ByMember() {
-		rows = append(rows, shareRow{string(m.Node), claims.Thousands(m.Sent), summary.ShowShare(m.Quiet), summary.ShowShare(m.Faulty)})
 	}
 	return rows
 }

@@ -26,25 +26,31 @@ func (c CatchUp) String() string {
 // showBounds returns the upper bound of a time, or the lower one if there is no other.
 func showBounds(atLeast, atMost time.Duration) string {
 	if atMost == Never {
-		return "> " + claims.ShowDuration(atLeast)
+		return "≥ " + claims.ShowDuration(atLeast)
 	}
 	return claims.ShowDuration(atMost)
 }
 
-// ShowCatchUp returns the catch-up time of the slowest member after these faults, or claims.NoFigure.
-func ShowCatchUp(faults ...Fault) string {
-	var slowest *CatchUp
-	for _, f := range faults {
-		for _, c := range f.CatchUp {
-			if slowest == nil || max(c.Took, c.AtLeast) > max(slowest.Took, slowest.AtLeast) {
-				slowest = &c
-			}
+// slowestCatchUp returns the catch-up time of the fault's slowest target, or the zero value.
+func (f Fault) slowestCatchUp() (slowest CatchUp) {
+	for _, c := range f.CatchUp {
+		if slowest.Node == "" || max(c.Took, c.AtLeast) > max(slowest.Took, slowest.AtLeast) {
+			slowest = c
 		}
 	}
-	if slowest == nil {
+	return slowest
+}
+
+// ShowCatchUp returns the catch-up time of the slowest member after these faults, or claims.NoFigure.
+func ShowCatchUp(faults ...Fault) string {
+	var all Fault
+	for _, f := range faults {
+		all.CatchUp = append(all.CatchUp, f.CatchUp...)
+	}
+	if all.CatchUp == nil {
 		return claims.NoFigure
 	}
-	return slowest.String()
+	return all.slowestCatchUp().String()
 }
 
 // pollMargin is longer than the time between two statuses of a member, even if a request times out.

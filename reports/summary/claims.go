@@ -35,9 +35,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		return t.silences.in(phase).Length(), len(s.Outcomes) > 0 && s.Latency.Span(phase) > 0
 	}
 	if t.writes.sent > 0 {
-		if h.Meta.Rehearsal || isClaimed(t.claims, "write_gap.max") {
-			s.WriteGap = t.writes.longest
-		}
+		s.WriteGap = t.writes.longest
 		facts.WriteGap = func(phase string) (time.Duration, bool) {
 			return t.writes.in(phase).Length(), s.Latency.Span(phase) > 0
 		}
@@ -50,20 +48,15 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 			return longestIn(s.Leaderless, s.Latency, phase).Length(), true
 		}
 	}
-	facts.Gaps = func(metric, phase string) (gaps []claims.Recovery) {
-		spans, tally := s.Leaderless, map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes}[metric]
-		if tally != nil {
-			spans = append([]Span{tally.in(phase)}, tally.notable...)
-		}
-		for _, span := range spans {
-			part := longestIn([]Span{span}, s.Latency, phase)
-			gap := claims.Recovery{From: part.From, FirstOK: part.Length()}
-			if tally != nil && tally.outlasts(part, Span{h.Start(), t.end}) {
-				gap.FirstOK, gap.Uncertain, gap.AtLeast = -1, true, part.Length()
-			}
-			gaps = append(gaps, gap)
-		}
-		return gaps
+	if t.expiry != nil {
+		facts.ExpiryLag = t.expiry.late
+	}
+	load := Span{h.Start(), t.end}
+	facts.Gaps = func(metric, phase string) []claims.Recovery {
+		return s.gaps(map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes}[metric], phase, load)
+	}
+	facts.MemberGaps = func(member history.NodeID, phase string) []claims.Recovery {
+		return s.gaps(t.members[member], phase, load)
 	}
 	for _, f := range s.Faults {
 		r := claims.Recovery{
@@ -98,8 +91,21 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	s.delayed = s.delayedShares(facts, t.claims)
 }
 
-func isClaimed(stated []claims.Claim, metric string) bool {
-	return slices.ContainsFunc(stated, func(c claims.Claim) bool { return c.Metric.Name == metric })
+// gaps returns the longest few spans of a tally in a phase, the longest first. Without a tally, it returns the times without a leader.
+func (s *Summary) gaps(tally *silences, phase string, load Span) (gaps []claims.Recovery) {
+	spans := s.Leaderless
+	if tally != nil {
+		spans = append([]Span{tally.in(phase)}, tally.notable...)
+	}
+	for _, span := range spans {
+		part := longestIn([]Span{span}, s.Latency, phase)
+		gap := claims.Recovery{From: part.From, FirstOK: part.Length()}
+		if tally != nil && tally.outlasts(part, load) {
+			gap.FirstOK, gap.Uncertain, gap.AtLeast = -1, true, part.Length()
+		}
+		gaps = append(gaps, gap)
+	}
+	return gaps
 }
 
 // plannedOperations is the type of claims.Facts.Planned.

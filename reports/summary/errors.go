@@ -2,57 +2,100 @@ package summary
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
+	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// errorTally follows the errors of the load's requests, by class.
+// ErrorLine says how often, where, and when the load's operations ended with one class of error. Times are in seconds since the load's start.
+type ErrorLine struct {
+	Class   string           `json:"class"`
+	Count   int64            `json:"count"`
+	Unknown int64            `json:"unknown"` // of Count: they may have taken effect
+	Nodes   []history.NodeID `json:"nodes,omitempty"`
+	From    float64          `json:"from"`  // when the first of them was sent
+	Until   float64          `json:"until"` // when the last one ended
+}
+
+// errorTally follows the errors of the load's operations, by class.
 type errorTally map[string]*errorCount
 
-// errorCount says how often, where, and when requests ended with one class of error.
 type errorCount struct {
-	Span    // from sending the first of them until the last error
-	class   string
-	count   int64
-	unknown bool // it has left an outcome unknown
-	nodes   []history.NodeID
+	ErrorLine
+	span Span
 }
 
 func (t errorTally) add(op *history.Op) {
-	class := op.Result.Error
-	if op.Result.Outcome == history.OK || class == "" || history.NotSent(class) {
+	if op.Result.Outcome == history.OK {
 		return
 	}
+	class := cmp.Or(op.Result.Error, "no reason given")
 	e := t[class]
 	if e == nil {
-		e = &errorCount{Span: Span{op.Call, op.Call}, class: class}
+		e = &errorCount{ErrorLine{Class: Clip(class, 100)}, Span{op.Call, op.Call}}
 		t[class] = e
 	}
-	e.count++
-	e.From, e.To = min(e.From, op.Call), max(e.To, op.Return)
-	e.unknown = e.unknown || op.Result.Outcome == history.Unknown
-	if node := op.Answerer(); node != "" && !slices.Contains(e.nodes, node) {
-		e.nodes = append(e.nodes, node)
+	e.Count++
+	e.span = Span{min(e.span.From, op.Call), max(e.span.To, op.Return)}
+	if op.Result.Outcome == history.Unknown {
+		e.Unknown++
+	}
+	if node := op.Answerer(); node != "" {
+		e.Nodes = distinct.Append(e.Nodes, node)
 	}
 }
 
-// errorParts describes the most common error. It ignores refusals in a run without faults, which are reported elsewhere.
-func (s *Summary) errorParts() []string {
-	all := slices.DeleteFunc(slices.Collect(maps.Values(s.errors)), func(e *errorCount) bool { return !e.unknown && len(s.Faults) == 0 })
-	if len(all) == 0 {
-		return nil
+// errorLines returns the errors that error_rate counts, the most common first. They include operations that never got a client.
+func (s *Summary) errorLines(t errorTally) (all []ErrorLine) {
+	for _, e := range t {
+		e.Nodes, e.From, e.Until = sortedNodes(e.Nodes), s.Since(e.span.From).Seconds(), s.Since(e.span.To).Seconds()
+		all = append(all, e.ErrorLine)
 	}
-	e := slices.MaxFunc(all, func(a, b *errorCount) int {
-		return cmp.Or(cmp.Compare(a.count, b.count), cmp.Compare(b.class, a.class))
+	unsent := ErrorLine{Class: "still waiting for a client", From: s.Latency.Length.Seconds(), Until: s.Latency.Length.Seconds()}
+	s.Latency.EachUnsent(latency.Filter{}, func(second int, waited time.Duration, count int64) {
+		if waited > 0 {
+			unsent.Count, unsent.From = unsent.Count+count, min(unsent.From, float64(second))
+		}
 	})
-	parts := []string{fmt.Sprintf("most common: %s (%s)", Clip(e.class, 60), claims.Thousands(e.count))}
-	if len(e.nodes) > 0 {
-		parts = append(parts, fmt.Sprintf("sent to %s", Clip(verdict.NodeList(sortedNodes(e.nodes)), 60)))
+	if unsent.Count > 0 {
+		all = append(all, unsent)
 	}
-	return append(parts, s.fromUntil(e.Span))
+	slices.SortFunc(all, func(a, b ErrorLine) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From))
+	})
+	return all
+}
+
+// segmentTally counts operations and their errors by when they were due, in the segments that the beginnings and ends of faults form.
+type segmentTally struct {
+	ends         []time.Duration // of the segments, in order
+	sent, errors []int64
+}
+
+func newSegmentTally(faults []*history.Fault) segmentTally {
+	ends := []time.Duration{history.Forever}
+	for _, f := range faults {
+		ends = append(ends, f.Start, Fault{Fault: *f}.Over())
+	}
+	slices.Sort(ends)
+	return segmentTally{ends, make([]int64, len(ends)), make([]int64, len(ends))}
+}
+
+func (t *segmentTally) add(op *history.Op) {
+	at, _ := slices.BinarySearch(t.ends, op.Due)
+	t.sent[at]++
+	if op.Result.Outcome != history.OK {
+		t.errors[at]++
+	}
+}
+
+// between returns the counts from the end of one segment to that of another.
+func (t *segmentTally) between(from, to time.Duration) (sent, errors int64) {
+	first, _ := slices.BinarySearch(t.ends, from)
+	last, _ := slices.BinarySearch(t.ends, to)
+	return claims.Sum(t.sent[first+1 : last+1]), claims.Sum(t.errors[first+1 : last+1])
 }

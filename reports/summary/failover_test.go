@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -39,12 +40,12 @@ func addWrites(h *history.History, outage Span) {
 
 func wantObserved(t *testing.T, s *Summary, name, want string) {
 	t.Helper()
-	for _, line := range BriefObserved(s) {
+	for _, line := range s.Observed() {
 		if line.Name == name && strings.HasPrefix(strings.Join(line.Parts, " · "), want) {
 			return
 		}
 	}
-	t.Errorf("no line %s with %q in %v", name, want, BriefObserved(s))
+	t.Errorf("no line %s with %q in %v", name, want, s.Observed())
 }
 
 func TestLatePowerLossSaysWhatItWaitsFor(t *testing.T) {
@@ -62,7 +63,10 @@ func TestSlowShutdown(t *testing.T) {
 	if f := s.Faults[0]; f.FailoverAtLeast < truth-2*modelPoll || f.FailoverAtLeast > truth || f.Failover != truth+time.Millisecond {
 		t.Errorf("the failover took %v, not %v to %v", truth, f.FailoverAtLeast, f.Failover)
 	}
-	wantObserved(t, s, "errors", "most common: 500 no leader (200) · sent to n3 · from 2.00 s until 3.99 s")
+	want := []ErrorLine{{Class: "500 no leader", Count: 200, Unknown: 200, Nodes: []history.NodeID{"n3"}, From: 2, Until: 3.991}}
+	if got := s.Document().Errors; !reflect.DeepEqual(got, want) {
+		t.Errorf("the errors are %v", got)
+	}
 	wantObserved(t, s, "prolonged", "stop needed 5.00 s to take effect, so it lasted from 2.00 s until 8.00 s")
 }
 
@@ -81,11 +85,16 @@ func TestSilentLeaderMayStillCommit(t *testing.T) {
 func TestLateOutageSaysWhenItBegan(t *testing.T) {
 	h := killedLeader(rand.New(rand.NewPCG(1, 0)), 0, 0)
 	addWrites(h, Span{12 * time.Second, 14 * time.Second})
-	wantObserved(t, Summarise(h, nil, Options{}), "silence", "no operation succeeded for 2.01 s, from 12.0 s until 14.0 s · 9.99 s after the fault")
+	outage := Span{11991 * time.Millisecond, 14001 * time.Millisecond}
+	if s := Summarise(h, nil, Options{}); s.Unavailable != outage {
+		t.Errorf("the store was unavailable in %v", s.Unavailable)
+	}
 
 	read := &h.Ops[1300] // in the middle of the outage
 	read.Request.Kind, read.Result = history.Get, history.Result{Outcome: history.OK}
-	wantObserved(t, Summarise(h, nil, Options{}), "outage", "writes stopped 10.0 s after the fault began, from 12.0 s until 14.0 s")
+	if s := Summarise(h, nil, Options{}); s.WriteGap != outage || s.Unavailable == outage {
+		t.Errorf("writes stopped in %v, and all operations in %v", s.WriteGap, s.Unavailable)
+	}
 }
 
 func TestAnElectionBelongsToTheFaultThatRemovedTheLeader(t *testing.T) {

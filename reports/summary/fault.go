@@ -30,6 +30,8 @@ type Fault struct {
 	Failover, FailoverAtLeast time.Duration
 	// CatchUp has an entry for each target whose statuses show its progress.
 	CatchUp []CatchUp
+	// Sent counts the operations that were due from its start until it was over, and Errors those of them that didn't succeed.
+	Sent, Errors int64
 
 	episode episode // that Resumed is about
 }
@@ -51,12 +53,11 @@ const Never = time.Duration(-1)
 // FaultsShown is the most faults that charts and tables show.
 const FaultsShown = 200
 
-// Notable returns the faults that charts and tables show, in order. Of a run with too many, these are the ones that had no effect, and
-// then those that took longest to recover from.
-func (s *Summary) Notable() []Fault {
-	if len(s.Faults) <= FaultsShown {
-		return s.Faults
-	}
+// Notable returns the faults that charts and the report's table show.
+func (s *Summary) Notable() []Fault { return s.Worst(FaultsShown) }
+
+// Worst returns at most so many faults, in order: those that had no effect, and then those that took longest to recover from.
+func (s *Summary) Worst(most int) []Fault {
 	weight := func(f *Fault) time.Duration {
 		switch {
 		case !f.TookEffect && !f.Unverified || f.Error != "":
@@ -64,9 +65,10 @@ func (s *Summary) Notable() []Fault {
 		case f.Resumed == Never:
 			return history.Forever - 1
 		}
-		return max(f.Resumed, f.LeaderGap)
+		slowest := f.slowestCatchUp()
+		return max(f.Resumed, f.LeaderGap, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast)
 	}
-	return pick.Lowest(s.Faults, FaultsShown, func(i int) time.Duration { return -weight(&s.Faults[i]) })
+	return pick.Lowest(s.Faults, most, func(i int) time.Duration { return -weight(&s.Faults[i]) })
 }
 
 // Moment writes a moment in a table: to three digits, and to the second in a run of hours.
@@ -141,6 +143,7 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.episode, Back: t.comebacks[i].back(f.Start),
 			LeaderGap: longestBetween(leaderless, f.Start, until), Unverified: imported,
 		}
+		fault.Sent, fault.Errors = t.outcomes.between(fault.Begin(), fault.Over())
 		fault.TookEffect = f.TookEffect && !imported
 		if first, acknowledged := t.firstOK(f, end); acknowledged {
 			fault.FirstOK = first.Length()

@@ -2,9 +2,11 @@ package summary
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -19,6 +21,8 @@ type lagTally struct {
 	forgotten     int64                     // the highest revision that these no longer have
 	late          map[int64][]time.Duration // when events of such revisions were delivered
 }
+
+func aboutWatchLag(c claims.Claim) bool { return strings.HasPrefix(c.Metric.Name, "watch.lag.") }
 
 func newLagTally(keep int) *lagTally {
 	return &lagTally{lag: latency.NewHistogram(), keep: keep, recent: map[int64]time.Duration{}, late: map[int64][]time.Duration{}}

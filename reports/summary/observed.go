@@ -14,16 +14,16 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
-// Observed says what the latencies of operations don't show: how late watches were, which members exited or had to be killed, and when
-// there was no majority or no answer. It leaves out what didn't happen.
+// Observed says what the figures don't show, such as which members exited or had to be killed, and when there was no majority. It leaves out
+// what didn't happen.
 func (s *Summary) Observed() []Scope {
 	if s.Latency.Untimed {
 		return nil
 	}
 	all := []Scope{
-		{"watch lag", s.lagParts()}, {"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
-		{"majority", s.majorityParts()}, {"outage", s.outageParts()}, {"silence", s.silenceParts()},
-		{"data loss", s.lossParts()}, {"errors", s.errorParts()}, {"prolonged", firstFew(s.prolongedParts())},
+		{"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
+		{"majority", s.majorityParts()},
+		{"data loss", s.lossParts()}, {"prolonged", firstFew(s.prolongedParts())},
 		{"conflicts", s.conflictParts()}, {"expiry", s.expiry}, {"post-load", s.afterLoadParts()},
 		{"retries", s.retries.parts()}, {"space", s.Space.growth()},
 	}
@@ -33,29 +33,10 @@ func (s *Summary) Observed() []Scope {
 	return withParts(all)
 }
 
-// BriefObserved is Observed without the loss of a majority and the faults after the load, which are no surprise in a run with faults that passes.
-// It only has the errors and the prolonged faults of a run with few faults, and the errors only if there is no violation.
-func BriefObserved(s *Summary) []Scope {
-	const fewFaults = 2
-	return slices.DeleteFunc(s.Observed(), func(line Scope) bool {
-		if line.Name == "errors" || line.Name == "prolonged" {
-			return len(s.Faults) > fewFaults || line.Name == "errors" && s.Exit == ExitViolation
-		}
-		return (line.Name == "majority" || line.Name == "post-load") && s.Exit == ExitPass
-	})
-}
-
 // firstFew keeps a line short.
 func firstFew(parts []string) []string {
 	const most = 2
 	return spelling.FirstFew(parts, most, "%d more of these")
-}
-
-func (s *Summary) lagParts() []string {
-	if s.watchLag == nil || s.watchLag.Count() == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("p50 %s, p99 %s from sending a write to its event", claims.ShowQuantile(s.watchLag, .5), claims.ShowQuantile(s.watchLag, .99))}
 }
 
 // exitParts has the processes that ended by themselves, with their last words, whether or not that is a violation.
@@ -165,17 +146,6 @@ func (s *Summary) majorityParts() []string {
 	return parts
 }
 
-func (s *Summary) silenceParts() []string {
-	if s.silence.Length() == 0 {
-		return nil
-	}
-	parts := []string{fmt.Sprintf("no operation succeeded for %s, %s", claims.ShowDuration(s.silence.Length()), s.fromUntil(s.silence))}
-	if s.silenceIsLateOutage() {
-		parts = append(parts, fmt.Sprintf("%s after the fault", claims.ShowDuration(s.silence.From-s.SlowestFault().Start)))
-	}
-	return parts
-}
-
 func (s *Summary) fromUntil(span Span) string {
 	if span.To >= s.loadEnd() {
 		return fmt.Sprintf("from %s until the load ended", s.Moment(span.From))
@@ -185,7 +155,7 @@ func (s *Summary) fromUntil(span Span) string {
 
 func (s *Summary) loadEnd() time.Duration { return s.Latency.Start + s.Latency.Length }
 
-// A time without answers is worth a line if it is this long, and if this many operations were planned for it on average.
+// A time without answers is notable if it is this long, and if this many operations were planned for it on average.
 const (
 	leastSilence = 500 * time.Millisecond
 	leastMissed  = 20
@@ -193,9 +163,7 @@ const (
 
 // notable returns a time without answers, or the zero Span if it is short or the load may have planned nothing for it.
 func (s *Summary) notable(gap Span) Span {
-	rest := max(0, min(gap.To, s.Meta.RestEnd)-max(gap.From, s.Meta.RestStart))
-	busy := gap.Length() - rest
-	if !s.Timed() || busy < leastSilence || s.Latency.Open && s.Latency.Offered*busy.Seconds() < leastMissed {
+	if !s.Timed() || gap.Length() < leastSilence || s.Latency.Open && s.Latency.Offered*gap.Length().Seconds() < leastMissed {
 		return Span{}
 	}
 	return gap

@@ -26,91 +26,13 @@ func SayOpinion(o *verdict.Opinion) string {
 	case o.Wrong != "":
 		return "finds no linearization for key " + Clip(o.Wrong, 60)
 	case o.Decided == 0:
-		return "reached its limits on every key"
+		return "has no opinion: every key was beyond its limits"
 	case o.Alone:
 		return fmt.Sprintf("was the only checker, and finds %s of %s keys linearizable", decided, keys)
 	case o.Decided < o.Keys:
 		return fmt.Sprintf("confirms that %s of %s keys are linearizable; the rest were beyond its limits", decided, keys)
 	}
 	return fmt.Sprintf("confirms that %s of %s keys are linearizable", decided, keys)
-}
-
-// Speed is the table that says how fast a run was. Its cells are ready to be shown.
-type Speed struct {
-	Phase  string // that the figures are of; see Summary.Typical
-	Apart  bool   // the figures leave out faults, which have a row of their own
-	Rows   []SpeedRow
-	Faulty SpeedRow   // all operations during faults, if they are apart
-	Sent   []SpeedRow // the rows again, from sending; nil = operations hardly waited to be sent
-	Rarer  int        // kinds of operations that have no row
-	Bounds bool       // some latencies are lower bounds
-	Gaps   bool       // some have too few samples
-
-	// FaultyByOp splits Faulty by operation; nil = they fared alike.
-	FaultyByOp []SpeedRow
-}
-
-// SpeedRow has the figures of one kind of operation.
-type SpeedRow struct {
-	Op        string
-	Rate      string
-	Latencies []string // as SpeedColumns names them
-}
-
-// SpeedColumns names the latencies of a row.
-var SpeedColumns = []string{"p50", "p90", "p99", "max", "mean"}
-
-// SpeedOf returns the table of a run, with the most frequent operations.
-func SpeedOf(s *Summary, mostRows int) Speed {
-	r := s.Latency
-	table := Speed{Phase: s.Typical(latency.All)}
-	table.Apart = table.Phase == latency.Quiet && len(s.Faults) > 0
-	ops := r.Ops
-	if len(ops) > mostRows {
-		ops, table.Rarer = ops[:mostRows-1], len(ops)-mostRows+1
-	}
-	rowOf := func(op, phase string, face latency.Face) SpeedRow {
-		row := SpeedRow{Op: op, Rate: claims.NoFigure}
-		if HasRate(s) {
-			row.Rate = PerSecond(r.Rate(op, phase))
-		}
-		h := r.Latency(op, phase, face)
-		for _, q := range []float64{.5, .9, .99, 1} {
-			row.Latencies = append(row.Latencies, claims.ShowQuantile(h, q))
-			table.Bounds = table.Bounds || h.Supports(q) && !h.Exact(q)
-			table.Gaps = table.Gaps || !h.Supports(q)
-		}
-		row.Latencies = append(row.Latencies, claims.ShowMean(h))
-		return row
-	}
-	queued := s.waitedToBeSent(table.Phase)
-	for _, op := range ops {
-		table.Rows = append(table.Rows, rowOf(op, table.Phase, latency.Due))
-		if queued {
-			table.Sent = append(table.Sent, rowOf(op, table.Phase, latency.Send))
-		}
-	}
-	if table.Apart {
-		table.Faulty = rowOf(latency.All, latency.Faulty, latency.Due)
-	}
-	if table.Apart && faredUnevenly(r, ops) {
-		for _, op := range ops {
-			table.FaultyByOp = append(table.FaultyByOp, rowOf(op, latency.Faulty, latency.Due))
-		}
-	}
-	return table
-}
-
-// waitedToBeSent reports whether the latencies of a phase are much lower from sending, because operations waited for a free client.
-func (s *Summary) waitedToBeSent(phase string) bool {
-	r := s.Latency
-	due, sent := r.Latency(latency.All, phase, latency.Due), r.Latency(latency.All, phase, latency.Send)
-	return r.Open && r.Delayed(latency.All, phase) && (due.Mean()-r.Slips.Mean() > sent.Mean()*5/4 || due.Count() > sent.Count()*5/4)
-}
-
-// HasRate reports whether a run has a throughput to show. Less than a second says nothing about one, unless the user asked for no more.
-func HasRate(s *Summary) bool {
-	return s.Timed() && (s.Latency.Length >= time.Second || s.Meta.Total > 0)
 }
 
 // Bar is a row of a latency histogram.

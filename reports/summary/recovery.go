@@ -24,6 +24,7 @@ type faultTally struct {
 	unasked     map[time.Duration]time.Duration // by the ends of the outages
 	firstWrites map[uint64]time.Duration        // when the first write of each term was acknowledged
 	absences    []Span                          // the leaderAbsence of each fault
+	outcomes    segmentTally
 }
 
 // Answers are counted in tenths of a second from the beginning of a fault until usualComeback after its end, and for mostTenths at most.
@@ -47,7 +48,7 @@ func newFaultTally(h *history.History) *faultTally {
 			t.comebacks = append(t.comebacks, comeback{begin: begin, lead: lead, tenths: min(mostTenths, int((max(0, f.End-begin)+usualComeback)/tenth))})
 		}
 	}
-	t.any, t.writes = moments.NewFirsts(begins), moments.NewFirsts(begins)
+	t.any, t.writes, t.outcomes = moments.NewFirsts(begins), moments.NewFirsts(begins), newSegmentTally(t.faults)
 	return t
 }
 
@@ -79,6 +80,7 @@ func (t *faultTally) add(op *history.Op) {
 	if len(t.faults) == 0 {
 		return
 	}
+	t.outcomes.add(op)
 	write := op.IsWrite()
 	t.hasWrites = t.hasWrites || write
 	if op.Result.Outcome != history.OK {

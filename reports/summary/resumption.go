@@ -1,11 +1,9 @@
 package summary
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
 // episode is a run of outages with too little service between them to call the store recovered.
@@ -106,56 +104,4 @@ func (s *Summary) SlowestFault() Fault {
 		}
 	}
 	return slowest
-}
-
-// outageParts explains the slowest recovery, if one figure doesn't say it all.
-func (s *Summary) outageParts() (parts []string) {
-	if len(s.Faults) == 0 || !s.Timed() {
-		return nil
-	}
-	f := s.SlowestFault()
-	if f.episode.outages > 1 {
-		parts = append(parts, fmt.Sprintf("writes stopped %d times, %s", f.episode.outages, s.fromUntil(f.episode.Span)))
-	} else if s.outageBeganLater(f) && !s.silenceIsLateOutage() {
-		parts = append(parts, fmt.Sprintf("writes stopped %s after the fault began, %s", claims.ShowDuration(f.episode.From-f.Start), s.fromUntil(f.episode.Span)))
-	}
-	if after := f.episode.To - f.End; f.episode.outages <= 1 && f.episode.From < f.End && after >= shortestOutage && f.End > 0 {
-		parts = append(parts, fmt.Sprintf("no write succeeded for %s after the fault was healed", claims.ShowDuration(after)))
-	}
-	unasked := f.Resumed - f.AtLeast
-	if f.Resumed == Never || unasked < max(tenth, f.Resumed/20) {
-		return parts
-	}
-	parts = append(parts, fmt.Sprintf("the cluster may have been back %s before clients noticed, because no write was sent", claims.ShowDuration(unasked)))
-	if f.LeaderGap > 0 {
-		parts = append(parts, fmt.Sprintf("it had no leader for %s", claims.ShowDuration(f.LeaderGap)))
-	}
-	return parts
-}
-
-// outageBeganLater reports whether a fault's longest outage is notable, and began well after the moment from which recovery counts.
-func (s *Summary) outageBeganLater(f Fault) bool {
-	start := max(f.Start, s.Meta.LoadStart)
-	if f.Does(history.Storms) {
-		start = f.Heal
-	}
-	return f.episode.Length() >= leastSilence && f.episode.From-start >= shortestOutage
-}
-
-// LateOutage says when the slowest fault's outage began, if that was well after the fault began; "" = it wasn't. There must be a fault.
-func (s *Summary) LateOutage() string {
-	f := s.SlowestFault()
-	if !s.outageBeganLater(f) {
-		return ""
-	}
-	return "the outage began at " + s.Moment(f.episode.From)
-}
-
-// silenceIsLateOutage reports whether the longest silence is the slowest fault's late outage, so that one line describes both.
-func (s *Summary) silenceIsLateOutage() bool {
-	if len(s.Faults) == 0 {
-		return false
-	}
-	f := s.SlowestFault()
-	return s.outageBeganLater(f) && s.fromUntil(f.episode.Span) == s.fromUntil(s.silence)
 }

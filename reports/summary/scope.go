@@ -84,17 +84,6 @@ func (s *Summary) Scope() []Scope {
 	})
 }
 
-// BriefScope is the part of Scope that changes what a result means.
-func BriefScope(s *Summary) []Scope {
-	load, unloaded := s.loadParts(), s.unloaded()
-	if len(unloaded) > 0 {
-		load = append(load, verdict.NodeList(unloaded)+" got no load")
-	} else if slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.HeldBack }) {
-		load = append(load, "members got no load during some of their faults")
-	}
-	return withParts([]Scope{{"cluster", s.clusterParts()}, {"overrides", s.Meta.Overrides}, {"sites", s.Meta.Sites}, {"load", load}})
-}
-
 func withParts(all []Scope) []Scope {
 	return slices.DeleteFunc(all, func(line Scope) bool { return len(line.Parts) == 0 })
 }
@@ -173,18 +162,17 @@ func (s *Summary) addedParts() (parts []string) {
 const smallProbe = 16
 
 func (s *Summary) heldBackParts() (parts []string) {
-	for _, node := range s.Meta.Nodes {
-		faults := 0
-		for i := range s.Faults {
-			if f := &s.Faults[i]; f.HeldBack && slices.Contains(f.Nodes, node) {
-				faults++
-			}
+	if unloaded := s.unloaded(); len(unloaded) > 0 {
+		parts = append(parts, verdict.NodeList(unloaded)+" got no load")
+	}
+	faults := 0
+	for i := range s.Faults {
+		if s.Faults[i].HeldBack {
+			faults++
 		}
-		if slices.Contains(s.unloaded(), node) {
-			parts = append(parts, fmt.Sprintf("%s got no load", node))
-		} else if faults > 0 {
-			parts = append(parts, fmt.Sprintf("%s got no load during %s", node, plural(faults, "fault")))
-		}
+	}
+	if faults > 0 {
+		parts = append(parts, "the targets of "+plural(faults, "fault")+" got no load")
 	}
 	return parts
 }
@@ -205,17 +193,6 @@ func (s *Summary) ByMember() []latency.Member {
 		return nil
 	}
 	return s.Latency.Members
-}
-
-// ShowShare writes the median and the 99th percentile of a member's operations, or why there are none.
-func ShowShare(share latency.Share) string {
-	switch {
-	case share.Sent == 0:
-		return "no load"
-	case share.Latency == nil:
-		return "all refused"
-	}
-	return claims.ShowQuantile(share.Latency, .5) + " / " + claims.ShowQuantile(share.Latency, .99)
 }
 
 // ElectionsLine counts the elections after the first leader was known.

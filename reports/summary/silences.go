@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"time"
@@ -10,13 +11,13 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// silences follows the spans between one answer and the next, from the load's start to its end. A checkpoint isn't part of any.
+// silences follows the spans between one answer and the next, from the load's start to its end. A pause of the load isn't part of any.
 type silences struct {
 	answers     moments.Sorter
 	sent        int
 	at          time.Duration // of the last answer
 	missedUntil time.Duration // when the last operation ended that didn't succeed during the load
-	checkpoints []history.Phase
+	pauses      []history.Phase
 	waiting     []time.Duration // answers whose phases aren't known yet
 	longest     Span
 	notable     []Span          // the longest few, in descending order
@@ -27,6 +28,16 @@ type silences struct {
 
 // notableGaps is how many spans are kept, in case the machine has caused the longest ones.
 const notableGaps = 32
+
+// pausesOf returns the times in which the load was meant to send nothing, in order.
+func pausesOf(m *history.Meta, checkpoints []history.Phase) []history.Phase {
+	pauses := slices.Clone(checkpoints)
+	if m.RestEnd > m.RestStart {
+		pauses = append(pauses, history.Phase{From: m.RestStart, To: m.RestEnd})
+	}
+	slices.SortFunc(pauses, func(a, b history.Phase) int { return cmp.Compare(a.From, b.From) })
+	return pauses
+}
 
 func (s *silences) addOp(op *history.Op, answered bool) {
 	s.sent++
@@ -42,9 +53,9 @@ func (s *silences) add(answers []time.Duration, phases []history.Phase, known ti
 	s.waiting = append(s.waiting, answers...)
 	n, _ := slices.BinarySearch(s.waiting, known)
 	for _, answer := range s.waiting[:n] {
-		for ; len(s.checkpoints) > 0 && s.checkpoints[0].From < answer; s.checkpoints = s.checkpoints[1:] {
-			s.endAt(s.checkpoints[0].From, phases)
-			s.at = max(s.at, s.checkpoints[0].To)
+		for ; len(s.pauses) > 0 && s.pauses[0].From < answer; s.pauses = s.pauses[1:] {
+			s.endAt(s.pauses[0].From, phases)
+			s.at = max(s.at, s.pauses[0].To)
 		}
 		s.endAt(answer, phases)
 	}

@@ -52,42 +52,44 @@ type Summary struct {
 	Timeline *story.Timeline // nil = the report has no such symptom
 	Cause    *cause.Cause    // nil = there were no experiments
 
-	Latency    *latency.Recording
-	Total      int  // operations of every stage
-	Counted    bool // see Options.Counted
-	Faults     []Fault
-	Beside     []string        // routine work beside the faults
-	Storm      []history.Fault // the steps of a storm that took effect; Faults has the storm as a whole
-	AfterLoad  []history.Fault // those that the final reads needed
-	Lanes      []Lane
-	Leaders    []Leader
-	Elections  []Election     // by the members' messages
-	Elected    *ElectionsLine // by the members' statuses; nil = not known
-	Leaderless []Span
-	WriteGap   Span          // the longest time without an acknowledged write; zero = not measured
-	LeaderPoll time.Duration // how far apart the looks at the leader were: the error of leaderless times
-	Outcomes   []Outcome
-	Yield      Yield
-	Points     []Point
-	Story      string // what the throughput did, in a sentence
-	Fidelity   Fidelity
-	Trust      []Trust
-	Cluster    []Member
-	Uses       []Use         // of the members, over the whole load
-	Used       []claims.Used // second by second
-	Work       *work.Counts  // nil = it wasn't counted
-	Profile    *work.Profile // of that work; nil = there is none
-	Gauges     []Gauge
-	Space      *Space // nil = the run wrote to no existing cluster
-	Reproduce  Reproduce
-	Compared   []Difference
-	Baseline   string             // what Compared is against
-	Gaps       []history.Coverage // as in Options
-	Forbidden  []string           // the same, as text
-	Report     string
-	Files      []File
-	Kept       int64 // bytes of the members' data in the run's folder
-	Unwritten  error // why the run's folder does not have these reports; nil = it has them, or there is no folder
+	Latency     *latency.Recording
+	Total       int  // operations of every stage
+	Counted     bool // see Options.Counted
+	Faults      []Fault
+	Beside      []string        // routine work beside the faults
+	Storm       []history.Fault // the steps of a storm that took effect; Faults has the storm as a whole
+	AfterLoad   []history.Fault // those that the final reads needed
+	Lanes       []Lane
+	Leaders     []Leader
+	Elections   []Election     // by the members' messages
+	Elected     *ElectionsLine // by the members' statuses; nil = not known
+	Leaderless  []Span
+	WriteGap    Span          // the longest time without an acknowledged write; zero = not measured
+	LeaderPoll  time.Duration // how far apart the looks at the leader were: the error of leaderless times
+	Unavailable Span          // the longest time without a successful operation
+	Outcomes    []Outcome
+	Errors      []ErrorLine // the most common first
+	Yield       Yield
+	Points      []Point
+	Story       string // what the throughput did, in a sentence
+	Fidelity    Fidelity
+	Trust       []Trust
+	Cluster     []Member
+	Uses        []Use         // of the members, over the whole load
+	Used        []claims.Used // second by second
+	Work        *work.Counts  // nil = it wasn't counted
+	Profile     *work.Profile // of that work; nil = there is none
+	Gauges      []Gauge
+	Space       *Space // nil = the run wrote to no existing cluster
+	Reproduce   Reproduce
+	Compared    []Difference
+	Baseline    string             // what Compared is against
+	Gaps        []history.Coverage // as in Options
+	Forbidden   []string           // the same, as text
+	Report      string
+	Files       []File
+	Kept        int64 // bytes of the members' data in the run's folder
+	Unwritten   error // why the run's folder does not have these reports; nil = it has them, or there is no folder
 
 	// LeadersSeen counts the leaders by what each said of itself, or by its answers to writes; 0 = nothing shows them.
 	LeadersSeen int
@@ -101,13 +103,11 @@ type Summary struct {
 	chosen      []string // see Options.Chosen
 	cut         string   // see CutOff
 	sent        sentTally
-	errors      errorTally
 	reelections int  // how many of LeadersSeen succeeded themselves
 	silence     Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
 	outages     []outage
-	expiry      []string           // how late leases expired
-	watchLag    *latency.Histogram // nil = not measured
-	findings    Findings           // what Exit is made of
+	expiry      []string // remarks on how leases expired
+	findings    Findings // what Exit is made of
 }
 
 // Options are what a summary needs beside the history and the checks. The zero value will do.
@@ -234,13 +234,13 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.sent = t.sent
 	s.sent.added.Watches = observed(h)
 	s.sent.watches = loadWatches(h)
-	s.Yield, s.expiry = t.yield, t.expiry.parts(t.end)
+	s.Yield, s.expiry = t.yield, t.expiry.finish(t.end)
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless, h.Meta.HasTrait(traits.Imported)), beside(h)
 	s.measureMembers(h, t.faults)
 	s.Storm = stormSteps(h)
 	s.LeadersSeen, s.reelections = leadersSeen(h)
-	s.Outcomes, s.errors = s.outcomes(&t.outcomes), t.errors
+	s.Outcomes, s.Errors = s.outcomes(&t.outcomes), s.errorLines(t.errors)
 	s.retries, s.notes = t.retries.line(&h.Meta), slices.Concat(h.Meta.Notes, s.connectionNotes(), opts.Notes)
 	if !h.Meta.Untimed {
 		s.Points = t.points.points()
@@ -248,11 +248,8 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Cluster = members(h)
 	s.delays = s.machineDelays(h.Statuses, t.writes.sent > 0)
 	s.Trust = s.trust()
-	s.Story = throughputStory(s, t.silences.longest)
-	s.silence = s.notable(t.silences.longest)
-	if t.lag != nil {
-		s.watchLag = t.lag.lag
-	}
+	s.Unavailable, s.silence = t.silences.longest, s.notable(t.silences.longest)
+	s.Story = throughputStory(s, s.Unavailable)
 	s.Counterexamples = counterexamples(results)
 	s.Known, s.Excused = knownBugs(results), excused(results)
 	s.judgeClaims(t, opts)

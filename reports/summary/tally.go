@@ -2,6 +2,8 @@ package summary
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/known"
@@ -27,8 +29,9 @@ type Tally struct {
 	sent       sentTally
 	silences   silences
 	faults     *faultTally
-	lag        *lagTally // nil = the load has no watches, and no claim asks for it
-	writes     silences  // between acknowledged writes
+	lag        *lagTally                    // nil = the load has no watches, and no claim asks for it
+	writes     silences                     // between acknowledged writes
+	members    map[history.NodeID]*silences // between the answers of each
 	requests   known.Requests
 	joiner     latency.Joiner
 	yield      Yield
@@ -46,13 +49,16 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	t.errors = errorTally{}
 	t.expiry = newExpiryTally(&h.Meta)
 	if !h.Meta.Untimed {
-		t.silences = silences{at: h.Start(), checkpoints: t.meter.Checkpoints()}
+		t.silences = silences{at: h.Start(), pauses: pausesOf(&h.Meta, t.meter.Checkpoints())}
 		t.end = max(h.Start(), h.End())
 	}
-	if loadWatches(h) > 0 || isClaimed(stated, "watch.lag.p99") {
+	if loadWatches(h) > 0 || slices.ContainsFunc(stated, aboutWatchLag) {
 		t.lag = newLagTally(recentRevisions)
 	}
-	t.writes = t.silences
+	t.writes, t.members = t.silences, map[history.NodeID]*silences{}
+	for _, node := range h.Meta.Nodes {
+		t.members[node] = new(t.silences)
+	}
 	return t
 }
 
@@ -81,6 +87,7 @@ func (t *Tally) Add(p *history.Piece) {
 		t.sent.add(op)
 		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
 			t.outcomes.add(op)
+			t.errors.add(op)
 		}
 		if op.Stage == history.Warmup && t.answered(op) {
 			t.addAnswer(op)
@@ -105,6 +112,9 @@ func (t *Tally) Add(p *history.Piece) {
 	phases, until := t.meter.Phases()
 	t.silences.add(answers, phases, until)
 	t.writes.add(t.writes.answers.Before(p.Until), phases, until)
+	for _, member := range t.members {
+		member.add(member.answers.Before(p.Until), phases, until)
+	}
 	if t.lag != nil {
 		t.lag.add(p)
 	}
@@ -115,6 +125,9 @@ func (t *Tally) addAnswer(op *history.Op) {
 	t.silences.addOp(op, answered)
 	if op.IsWrite() {
 		t.writes.addOp(op, answered)
+	}
+	if member := t.members[op.Answerer()]; member != nil {
+		member.addOp(op, answered)
 	}
 }
 
@@ -128,8 +141,9 @@ func (t *Tally) answered(op *history.Op) bool {
 // Finish completes the tally. It reads the history again if the rate took long to come back after a fault, or if a watch was far behind.
 func (t *Tally) Finish(ctx context.Context) error {
 	t.recording = t.meter.Recording(latency.Window{})
-	t.silences.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
-	t.writes.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
+	for _, s := range slices.AppendSeq([]*silences{&t.silences, &t.writes}, maps.Values(t.members)) {
+		s.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
+	}
 	if err := t.faults.finish(ctx, t); err != nil || t.lag == nil {
 		return err
 	}

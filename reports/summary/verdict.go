@@ -21,6 +21,9 @@ const VerdictSchema = "whitewater/verdict/1"
 // VerdictBytes is the most that verdict.json may be: small enough to be read whole by any CI step.
 const VerdictBytes = 20 << 10
 
+// storedErrors limits the classes of errors in verdict.json.
+const storedErrors = 10
+
 // Document is verdict.json: all that a CI job needs of a run. Times are in seconds since the load's start, latencies
 // and rates in the unit that their name says.
 type Document struct {
@@ -42,7 +45,7 @@ type Document struct {
 	Operations int      `json:"operations"`            // of the load
 	Throughput *float64 `json:"throughput,omitempty"`  // successful answers per second of the load; missing if it wasn't measured
 	Data       string   `json:"data,omitempty"`        // what the store held before the run
-	WriteGap   float64  `json:"write_gap_s,omitempty"` // longest time without an acknowledged write, in a rehearsal
+	WriteGap   float64  `json:"write_gap_s,omitempty"` // longest time without an acknowledged write
 	Untimed    bool     `json:"untimed,omitempty"`     // the history has no times: nothing was measured
 
 	Figures
@@ -54,6 +57,7 @@ type Document struct {
 	Excused   map[string]int        `json:"excused,omitempty"`   // broken rules that don't count as violations, by the names of their excuses
 	Claims    []ClaimLine           `json:"claims"`
 	Ops       map[string]OpLine     `json:"ops"`
+	Errors    []ErrorLine           `json:"errors,omitempty"` // the most common classes
 	Yield     Yield                 `json:"yield,omitzero"`
 	Retries   RetriesLine           `json:"retries,omitzero"`
 	Latency   map[string]LatencySet `json:"latency_ms"`
@@ -142,6 +146,8 @@ type FaultLine struct {
 	Active     float64          `json:"active"` // when it took effect
 	End        float64          `json:"end"`
 	TookEffect bool             `json:"took_effect"`
+	Leader     bool             `json:"leader,omitempty"`     // it hit the leader
+	ErrorRate  *float64         `json:"error_rate,omitempty"` // see Fault.Sent; missing if no operation was due
 	Shape      string           `json:"shape,omitempty"`
 	HeldBack   bool             `json:"held_back,omitempty"` // its nodes got no load
 	LeaderGap  float64          `json:"leader_gap_s"`
@@ -219,7 +225,7 @@ func (s *Summary) Document() Document {
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
-		Retries: s.retries, Notes: s.notes,
+		Retries: s.retries, Notes: s.notes, Errors: s.Errors[:min(len(s.Errors), storedErrors)],
 		Untested: s.Untested(), Coverage: s.Coverage(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},
 		Target: TargetLine{Name: s.Meta.Target, Version: s.Meta.Version, Nodes: len(s.Meta.Nodes), Differences: s.Meta.Differences},
 	}
@@ -264,6 +270,7 @@ func (s *Summary) Document() Document {
 			Active: s.Since(verdict.FaultBegin(f.Fault)).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
 			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back), Shape: f.Shape, HeldBack: f.HeldBack, Resumed: reached(f.Resumed), Unverified: f.Unverified,
 		}
+		line.Leader, line.ErrorRate = slices.Contains(f.Nodes, f.LeaderBefore), number(float64(f.Errors)/float64(f.Sent), 1)
 		if f.AtLeast != f.Resumed {
 			line.ResumedAtLeast = reached(f.AtLeast)
 		}
@@ -423,7 +430,7 @@ func (d *Document) FaultCount() int {
 }
 
 func (d *Document) dropDetails() {
-	d.Env, d.Details, d.ByMember, d.Target.Sites = nil, nil, nil, nil
+	d.Env, d.Details, d.ByMember, d.Errors, d.Target.Sites = nil, nil, nil, nil, nil
 	d.Checks, d.Claims = slices.Clone(d.Checks), slices.Clone(d.Claims)
 	for i := range d.Checks {
 		d.Checks[i].Detail = Clip(d.Checks[i].Detail, 60)

@@ -2,12 +2,9 @@ package summary
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // Yield says how much of the answered load was real work. A store needs less time for a conflict or for an absent key.
@@ -78,58 +75,4 @@ func (s *Summary) conflictParts() []string {
 			claims.Thousands(y.Commits), claims.Thousands(y.Conflicts))}
 	}
 	return []string{fmt.Sprintf("%s conditional writes succeeded, and %s conflicted", claims.Thousands(y.Commits), claims.Thousands(y.Conflicts))}
-}
-
-// expiryTally measures how long after the end of its time to live the key of a lease is removed, if it is never renewed.
-type expiryTally struct {
-	late   *latency.Histogram
-	until  time.Duration            // later ends are left out, because the run may not see their keys go
-	leases map[int64]time.Duration  // when each ends, until it has a key
-	keys   map[string]time.Duration // the same, until a watch shows the key's removal
-}
-
-// newExpiryTally returns nil for workloads that may renew or revoke their leases.
-func newExpiryTally(m *history.Meta) *expiryTally {
-	if !m.HasTrait(traits.ExpiringLeases) {
-		return nil
-	}
-	return &expiryTally{latency.NewHistogram(), m.LoadEnd - time.Second, map[int64]time.Duration{}, map[string]time.Duration{}}
-}
-
-func (t *expiryTally) add(p *history.Piece) {
-	if t == nil {
-		return
-	}
-	for _, op := range p.Ops {
-		if op.Request.Kind == history.Grant && op.Result.Outcome == history.OK {
-			t.leases[op.Result.Lease] = op.Return + time.Duration(op.Result.TTL)*time.Second
-		} else if end, ok := t.leases[op.Request.Lease]; ok {
-			if delete(t.leases, op.Request.Lease); op.Result.Outcome == history.OK && end < t.until {
-				t.keys[op.Request.Key] = end
-			}
-		}
-	}
-	for _, response := range p.Responses {
-		for _, event := range response.Events {
-			if end, ok := t.keys[event.KV.Key]; ok && event.Delete {
-				t.late.Record(max(0, response.At-end))
-				delete(t.keys, event.KV.Key)
-			}
-		}
-	}
-}
-
-// parts describes the expiries. Keys that are overdue at the end of the load count with the time until then.
-func (t *expiryTally) parts(loadEnd time.Duration) []string {
-	if t == nil {
-		return nil
-	}
-	for _, end := range t.keys {
-		t.late.RecordUnanswered(loadEnd-end, 1)
-	}
-	if clear(t.keys); t.late.Count() == 0 {
-		return []string{"the load was too short to measure how leases expire"}
-	}
-	return []string{fmt.Sprintf("%s keys were removed p50 %s, p99 %s after their leases expired",
-		claims.Thousands(t.late.Count()), claims.ShowQuantile(t.late, .5), claims.ShowQuantile(t.late, .99))}
 }

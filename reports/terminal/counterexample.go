@@ -19,11 +19,11 @@ const (
 
 // counterexample shows the first violation.
 func (b *block) counterexample() {
-	b.line("")
 	findings := b.s.Violations()
 	if len(findings) == 0 {
 		return
 	}
+	b.line("")
 	c := findings[0].Examples[0]
 	if b.s.Headline() == nil { // it was expected
 		b.line("  %s: %s", b.style.paint(c.Title, bold), c.Seen)

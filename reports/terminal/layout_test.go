@@ -1,12 +1,12 @@
 package terminal_test
 
 import (
+	"cmp"
 	"fmt"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -16,61 +16,80 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
-// A result with all the lines of the default run fits 30 rows of 100 columns, even with the warnings of a busy machine.
-func TestDefaultResultFitsTheScreen(t *testing.T) {
-	h := example.Run(example.Options{Seed: 42, Faults: true, Rate: 100})
+// defaultRun has all the lines and rows of the default scenario.
+func defaultRun() *summary.Summary {
+	h := example.Run(example.Options{Seed: 42, Faults: true, Nodes: 3})
 	h.Meta.Origin, h.Meta.Setup = "started", []string{"snapshot count 1000"}
 	h.Meta.Overrides = []string{"--max-wals=0", "--watch-progress-notify-interval=500ms", "--compaction-batch-limit=20"}
-	h.Meta.AddedClients, h.Meta.MostClients, h.Faults[0].HeldBack = 750, 4000, true
-	var checks []checker.Result
-	for name := range strings.FieldsSeq("linearizable durable revisions leader-terms crashes activity watch raft hashes recovery") {
-		checks = append(checks, checker.Result{Checker: name, Verdict: checker.Pass})
+	h.Meta.AddedClients, h.Meta.MostClients, h.Meta.Waited, h.Faults[0].HeldBack = 750, 4000, 1, true
+	h.Faults[2].Nodes = []history.NodeID{"n2", "n3"}
+	for i := range 3 {
+		h.Faults = append(h.Faults, fault("pause", "n1", time.Duration(50+3*i)*time.Second, time.Second))
 	}
-	checks[0].Porcupine = &verdict.Opinion{Keys: 32, Decided: 32}
-	s := summary.Summarise(h, checks, summary.Options{
-		Forbidden: []string{"availability: not checked"},
+	h.Meta.Planned = len(h.Faults)
+	for i := range 5 {
+		h.Ops[3200+i].Result = history.Result{Error: fmt.Sprint("error ", i)}
+	}
+	s := passed(h)
+	s.Warnings = nil // the example's clients can't keep up
+	return s
+}
+
+func fault(name string, node history.NodeID, at, length time.Duration) history.Fault {
+	start, end := example.LoadStart+at, example.LoadStart+at+length
+	return history.Fault{Name: name, Nodes: []history.NodeID{node}, Start: start, Active: start, Heal: end, End: end, TookEffect: true}
+}
+
+func passed(h *history.History) *summary.Summary {
+	checks := []checker.Result{{Checker: "linearizable", Verdict: checker.Pass, Porcupine: &verdict.Opinion{Keys: 32, Decided: 32}}}
+	return summary.Summarise(h, checks, summary.Options{
 		Report:    "runs/register-chaos/20261122T061500Z-7f3a/report.html",
 		Reproduce: summary.Reproduce{Command: "whitewater replay 20261122T061500Z-7f3a"},
 	})
-	for warnings := range 8 {
-		var out strings.Builder
-		if err := terminal.WriteResult(&out, s, terminal.Style{Width: 100}); err != nil {
-			t.Fatal(err)
+}
+
+// crowdedRun has nine members and 200 faults, of which three overlap, and one had no effect.
+func crowdedRun() *summary.Summary {
+	h := example.Run(example.Options{Seed: 7, Length: 420 * time.Second, Rate: 45, Nodes: 9, Stalls: []example.Stall{{From: 104 * time.Second, To: 105500 * time.Millisecond}}})
+	h.Faults = []history.Fault{fault("bandwidth", "n3", 2*time.Second, 200*time.Second), fault("delay", "n4", 5*time.Second, 60*time.Second)}
+	for i := range 198 {
+		h.Faults = append(h.Faults, fault("pause", h.Meta.Nodes[i%9], time.Duration(9+2*i)*time.Second, time.Second))
+	}
+	h.Faults[77].TookEffect, h.Meta.Planned = false, len(h.Faults)
+	return passed(h)
+}
+
+func render(t *testing.T, s *summary.Summary, style terminal.Style) (text string, lines int) {
+	t.Helper()
+	var out strings.Builder
+	if err := terminal.WriteResult(&out, s, style); err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(out.String()) {
+		if lines++; utf8.RuneCountInString(line)-1 > cmp.Or(style.Width, 120) {
+			t.Errorf("too wide for %d columns: %s", style.Width, line)
 		}
-		text := out.String()
-		if strings.Count(text, "\n") > 30 || regexp.MustCompile(`.{101}`).MatchString(text) {
-			t.Errorf("with %d warnings, the result doesn't fit:\n%s", warnings, text)
-		}
-		wanted := slices.Concat(s.Warnings, []string{"availability: not checked", "overrides", "writes resumed", "in faults"})
-		if warnings == 0 {
-			wanted = append(wanted, "■")
-		}
-		for _, want := range wanted {
-			if !strings.Contains(text, want) {
-				t.Errorf("%q is missing:\n%s", want, text)
+	}
+	return out.String(), lines
+}
+
+func TestResultsFitTheScreen(t *testing.T) {
+	benchmark := example.Run(example.Options{Seed: 1, Length: 10 * time.Second, Nodes: 3})
+	benchmark.Meta.Origin = "started"
+	for most, s := range map[int]*summary.Summary{50: defaultRun(), 30: passed(benchmark)} {
+		for _, width := range []int{0, 80, 120} {
+			if text, lines := render(t, s, terminal.Style{Width: width}); lines > most {
+				t.Errorf("%d lines at %d columns, of at most %d:\n%s", lines, width, most, text)
 			}
 		}
-		s.Warnings = append(s.Warnings, fmt.Sprint("warning number ", warnings))
 	}
 }
 
-// If only writes suffer from a fault, each operation gets its own row.
-func TestReadsAndWritesDuringAFault(t *testing.T) {
-	for want, hit := range map[string]func(*history.Op){
-		`all +in faults`: func(*history.Op) {},
-		`read +in faults +\d\d/s.*\n +write +in faults +0/s`:    func(op *history.Op) { op.Result = history.Result{Outcome: history.Fail} },
-		`read +in faults.*\n +write +in faults +\d+/s +1\.00 s`: func(op *history.Op) { op.Return += time.Second },
-	} {
-		h := example.Run(example.Options{Seed: 1, Length: 12 * time.Second, Rate: 100})
-		from, to := example.LoadStart+4*time.Second, example.LoadStart+8*time.Second
-		h.Faults = []history.Fault{{ID: 1, Name: "pause", Nodes: []history.NodeID{"n2"}, Start: from, Active: from, Heal: to, End: to, TookEffect: true}}
-		for i := range h.Ops {
-			if op := &h.Ops[i]; op.Request.Kind != history.Get && op.Due >= from && op.Due <= to {
-				hit(op)
-			}
-		}
-		if text := result(t, h, example.Passed(h), terminal.Style{}); !regexp.MustCompile(want).MatchString(text) {
-			t.Errorf("no match for %s:\n%s", want, text)
-		}
+func TestCrowdedLayout(t *testing.T) {
+	s := crowdedRun()
+	for _, width := range []int{80, 120} {
+		text, _ := render(t, s, terminal.Style{Width: width})
+		golden(t, fmt.Sprintf("crowded-%d.txt", width), text)
+		render(t, s, terminal.Style{Width: width, Verbose: true})
 	}
 }

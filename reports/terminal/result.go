@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -20,33 +21,31 @@ func Header(program string, m history.Meta) string {
 	return fmt.Sprintf("%s · %s · %s × %d · seed %d", program, m.Scenario, m.System(), len(m.Nodes), m.Seed)
 }
 
-// WriteResult writes the last block of a run. It says whether the store is correct, whether the claims are met, what was tested, how
-// fast it was, what the faults did, and where the report is.
+// WriteResult writes the result of a run: the verdict with its claims or proof, what was tested, the tables of operations, faults, members,
+// and errors, and where the report is.
 func WriteResult(w io.Writer, s *summary.Summary, style Style) error {
-	_, err := io.WriteString(w, fitted(s, style))
-	return err
-}
-
-func result(s *summary.Summary, style Style, shown charts) string {
-	b := &block{s: s, style: style, charts: shown}
+	b := &block{s: s, style: style}
 	b.verdict()
 	b.counterexample()
 	b.story()
 	b.commands()
-	b.checks()
 	b.claims()
+	b.checks()
 	b.warnings()
 	b.measured()
 	b.end()
-	return b.text.String()
+	_, err := io.WriteString(w, b.text.String())
+	return err
 }
 
 type block struct {
 	s     *summary.Summary
 	style Style
-	charts
-	text strings.Builder
+	text  strings.Builder
 }
+
+// screenColumns is the most that lists and charts take.
+const screenColumns = 100
 
 // labelColumns is where the text of a labelled line begins.
 const labelColumns = 12
@@ -58,21 +57,24 @@ func (b *block) line(format string, args ...any) {
 	}
 }
 
-// raw writes a line of a table, which is cut off where the terminal ends.
-func (b *block) raw(line string) { b.text.WriteString(b.style.clip(line) + "\n") }
-
-// parts writes a labelled list, and breaks it between its parts.
-func (b *block) parts(label string, parts ...string) { b.list(label, " · ", parts) }
-
+// list writes a labelled list, and breaks it between its parts.
 func (b *block) list(label, separator string, parts []string) {
+	for _, line := range fill(parts, separator, b.width()-labelColumns) {
+		b.row(label, "%s", line)
+		label = ""
+	}
+}
+
+// fill joins as many parts in each line as fit.
+func fill(parts []string, separator string, room int) (lines []string) {
 	for len(parts) > 0 {
 		n := 1
-		for n < len(parts) && labelColumns+visible(strings.Join(parts[:n+1], separator)) <= b.width() {
+		for n < len(parts) && visible(strings.Join(parts[:n+1], separator)) <= room {
 			n++
 		}
-		b.row(label, "%s", strings.Join(parts[:n], separator))
-		label, parts = "", parts[n:]
+		lines, parts = append(lines, strings.Join(parts[:n], separator)), parts[n:]
 	}
+	return lines
 }
 
 // width is the number of columns for lists and charts.
@@ -109,11 +111,20 @@ func (b *block) verdict() {
 		b.line("")
 		b.row("proof", "%s", escape.Terminal(b.s.Reason))
 	} else {
-		b.line("%s  %s", word, escape.Terminal(b.s.Reason))
+		b.line("%s  %s", word, escape.Terminal(b.s.Reason+b.confirmation()))
 	}
 	for _, line := range b.s.Details {
 		b.line("  | %s", escape.Terminal(line))
 	}
+}
+
+// confirmation continues the first line of a run that passes with Porcupine's opinion.
+func (b *block) confirmation() string {
+	opinion := summary.Opinion(b.s)
+	if opinion == nil || b.s.Exit != summary.ExitPass {
+		return ""
+	}
+	return " · Porcupine " + summary.SayOpinion(opinion)
 }
 
 func (b *block) mark(v checker.Verdict) string {
@@ -128,25 +139,25 @@ func (b *block) mark(v checker.Verdict) string {
 	return b.style.paint("?", yellow)
 }
 
-// checks shows what was judged; what had nothing to judge is named apart.
+// checks shows what was judged, unless Porcupine has already confirmed a PASS. What had nothing to judge is named apart.
 func (b *block) checks() {
-	var judged []string
+	var marks []string
 	for _, r := range b.s.Checks {
 		if r.PassedWithExcuse() {
-			judged = append(judged, b.style.paint("~", yellow)+" "+r.Checker)
+			marks = append(marks, b.style.paint("~", yellow)+" "+r.Checker)
 		} else if r.Verdict != checker.Skipped {
-			judged = append(judged, b.mark(r.Verdict)+" "+r.Checker)
+			marks = append(marks, b.mark(r.Verdict)+" "+r.Checker)
 		}
 	}
-	label := "checks"
-	if len(judged) > 0 {
-		b.list(label, "   ", judged)
-		label = ""
-	}
 	skipped := b.s.Skipped()
-	surprising := len(judged) == 0 || slices.Contains(skipped, "linearizable")
-	if len(skipped) > 0 && !b.neverBegan() && (b.style.Verbose || surprising) {
-		b.row(label, "%s nothing to check: %s", b.mark(checker.Skipped), b.style.paint(strings.Join(skipped, ", "), dim))
+	if !b.style.Verbose { // this is the only one that readers take for granted
+		skipped = slices.DeleteFunc(skipped, func(name string) bool { return name != "linearizable" })
+	}
+	if len(skipped) > 0 && !result.NeverBegan(b.s) {
+		marks = append(marks, b.mark(checker.Skipped)+" nothing to check: "+b.style.paint(strings.Join(skipped, ", "), dim))
+	}
+	if b.style.Verbose || b.confirmation() == "" {
+		b.list("checks", "   ", marks)
 	}
 	b.reasons()
 	for _, r := range b.s.Checks {
@@ -154,7 +165,7 @@ func (b *block) checks() {
 			b.row("", "%s: %s", r.Checker, r.Extent)
 		}
 	}
-	if opinion := summary.Opinion(b.s); opinion != nil {
+	if opinion := summary.Opinion(b.s); opinion != nil && b.confirmation() == "" {
 		b.row("Porcupine", "%s", escape.Terminal(summary.SayOpinion(opinion)))
 	}
 	if len(b.s.Excused) > 0 {
@@ -231,9 +242,6 @@ func (b *block) warnings() {
 	if reason := b.s.Untrusted(); reason != "" {
 		b.row("warning", "%s", b.style.paint("latencies are not reliable: "+reason, yellow))
 	}
-	if hidden := b.s.Omission(); hidden != "" && b.style.Verbose {
-		b.row("note", "%s", hidden)
-	}
 	for _, allowed := range b.s.Allowed {
 		b.row("warning", "%s", b.style.paint("allowed by --allow: "+allowed, yellow))
 	}
@@ -247,7 +255,6 @@ func (b *block) warnings() {
 }
 
 func (b *block) end() {
-	b.gap()
 	if b.s.Exit != summary.ExitPass || b.style.Verbose {
 		b.row("exit code", "%s", b.style.paint(fmt.Sprint(b.s.Exit), bold))
 	}

@@ -14,7 +14,7 @@ type Style struct {
 	Color   bool
 	TTY     bool // the cursor can be moved: lines can be redrawn
 	Width   int  // columns; 0 = as wide as it likes
-	Verbose bool // a result shows all that it has, and not only what fits on one screen
+	Verbose bool // a result shows all rows and columns, and further details
 }
 
 // Detect finds out what an output is. mode is "auto", "always" or "never"; NO_COLOR and TERM=dumb are honoured

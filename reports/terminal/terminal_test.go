@@ -280,7 +280,7 @@ func TestCrowdedResult(t *testing.T) {
 	results := example.Passed(h)
 	results[0].Explained = []string{"first", "second", "third"}
 	text := result(t, h, results, terminal.Style{})
-	if !strings.Contains(text, "4 rarer kinds in the report") || !strings.Contains(text, "first\n            2 similar warnings in the report") {
+	if !strings.Contains(text, "3 rarer kinds left out") || !strings.Contains(text, "first\n            2 similar warnings in the report") {
 		t.Error(text)
 	}
 }

@@ -1,7 +1,8 @@
-package terminal
+package result
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -9,30 +10,45 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// chartColumns is how wide the histogram gets, with its labels.
-const chartColumns = 80
+// Chart is the throughput over time as a line of text, with the faults below it.
+type Chart struct {
+	Start, Rate, End string   // together they form the line
+	Lanes            []string // of faults, aligned with Rate; overlapping faults are in different lanes
+}
 
-// overTime draws the throughput from the start of the load to its end, and the faults below it.
-func (b *block) overTime() {
-	const leastSeconds, start = 3, "0 s "
-	r := b.s.Latency
+// ChartOf draws a run in at most so many columns. It returns false if the load was too short.
+func ChartOf(s *summary.Summary, width int) (Chart, bool) {
+	const leastSeconds = 3
+	r := s.Latency
 	seconds := min(len(r.Ended), int(r.Length/time.Second))
-	if !b.s.Timed() || seconds < leastSeconds {
-		return
+	if !s.Timed() || seconds < leastSeconds {
+		return Chart{}, false
 	}
 	drawn := time.Duration(seconds) * time.Second
-	end := " " + length(drawn)
-	columns := max(leastSeconds, b.width()-labelColumns-len(start)-len(end))
+	chart := Chart{Start: "0 s ", End: " " + length(drawn)}
+	columns := max(leastSeconds, width-len(chart.Start)-len(chart.End))
 	if spare := columns % seconds; spare < columns/4 {
 		columns -= spare // each second is as wide as the others
 	}
-	b.row("answers/s", "%s", b.style.paint(start, dim)+b.style.paint(skyline(r.Ended[:seconds], columns), cyan)+b.style.paint(end, dim))
-	if len(b.s.Faults) > 0 {
-		b.row("faults", "%s", pad("", len(start))+b.style.paint(b.faultMarks(drawn, columns), yellow))
+	chart.Rate = skyline(r.Ended[:seconds], columns)
+	column := func(at time.Duration) int {
+		return max(0, min(columns-1, int(float64(s.Since(at))/float64(drawn)*float64(columns))))
 	}
+	all := lanes(s.Faults)
+	for _, lane := range all[:min(len(all), mostLanes)] {
+		chart.Lanes = append(chart.Lanes, drawLane(lane, column))
+	}
+	if hidden := len(slices.Concat(all[min(len(all), mostLanes):]...)); hidden > 0 {
+		chart.Lanes = append(chart.Lanes, fmt.Sprintf("and %d more at the same time", hidden))
+	}
+	return chart, true
 }
+
+// mostLanes limits how many overlapping faults a chart shows.
+const mostLanes = 4
 
 // skyline draws the answers of each second. A column that stands for several seconds shows the worst one, and is a low line if that had
 // no answer. The burst after an outage is cut off, because it would flatten all the rest.
@@ -58,16 +74,29 @@ func skyline(seconds []latency.Ended, columns int) string {
 	return line.String()
 }
 
-// faultMarks draws a line for the time of each fault, with as much of its name as fits.
-func (b *block) faultMarks(drawn time.Duration, columns int) string {
-	column := func(at time.Duration) int {
-		return max(0, min(columns-1, int(float64(b.s.Since(at))/float64(drawn)*float64(columns))))
+// lanes puts each fault into the first lane whose faults were over when it began.
+func lanes(faults []summary.Fault) (all [][]summary.Fault) {
+	for _, f := range faults {
+		free := slices.IndexFunc(all, func(lane []summary.Fault) bool { return lane[len(lane)-1].Over() <= f.Begin() })
+		if free < 0 {
+			free, all = len(all), append(all, nil)
+		}
+		all[free] = append(all[free], f)
 	}
+	return all
+}
+
+// drawLane draws a line for the time of each fault, with as much of its name as fits. Where there is room, a blank separates neighbors.
+func drawLane(faults []summary.Fault, column func(time.Duration) int) string {
 	const shortestName = 4
-	marks := []rune(pad("", columns))
-	for _, f := range b.s.Faults {
-		span := marks[column(f.Begin()) : max(column(f.Begin()), column(f.Over()))+1]
-		copy(span, []rune(strings.Repeat("─", len(span))))
+	marks := slices.Repeat([]rune{' '}, column(faults[len(faults)-1].Over())+1)
+	for i, f := range faults {
+		first, last := column(f.Begin()), column(f.Over())
+		if i+1 < len(faults) {
+			last = max(first, min(last, column(faults[i+1].Begin())-2))
+		}
+		span := marks[first : last+1]
+		copy(span, slices.Repeat([]rune{'─'}, len(span)))
 		if name := []rune(escape.Terminal(f.Name)); len(span) >= min(len(name), shortestName) {
 			copy(span, name)
 			if len(name) > len(span) {
@@ -75,5 +104,5 @@ func (b *block) faultMarks(drawn time.Duration, columns int) string {
 			}
 		}
 	}
-	return strings.TrimRight(string(marks), " ")
+	return string(marks)
 }

@@ -1,0 +1,61 @@
+package result
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// The most rows of errors. The last one sums up the rest.
+const briefErrors, fullErrors = 3, 50
+
+// errors has the classes of errors, the most common first.
+func (b *builder) errors() Table {
+	t := Table{Title: "Errors", Columns: []Column{
+		key("error"), {Name: "count"}, {Name: "effect", Text: true}, {Name: "members", Text: true}, {Name: "from"}, {Name: "until"},
+	}}
+	all := b.Errors
+	if most := b.limit(briefErrors, fullErrors); len(all) > most {
+		all = append(all[:most-1:most-1], sum(all[most-1:]))
+	}
+	for _, e := range all {
+		effect := "unknown"
+		if e.Unknown == 0 {
+			effect = "none"
+		} else if e.Unknown < e.Count {
+			effect = claims.Thousands(e.Unknown) + " unknown"
+		}
+		members := summary.Clip(spelling.Join(e.Nodes, " "), 40)
+		if len(e.Nodes) > 1 && len(e.Nodes) == len(b.Meta.Nodes) {
+			members = "all"
+		}
+		t.Rows = append(t.Rows, cells(e.Class, claims.Thousands(e.Count), effect, members, b.second(e.From), b.second(e.Until)))
+	}
+	return t.withoutEmptyColumns()
+}
+
+// sum returns one line for several classes of errors.
+func sum(errors []summary.ErrorLine) summary.ErrorLine {
+	total := summary.ErrorLine{Class: fmt.Sprintf("%d others", len(errors)), From: errors[0].From, Until: errors[0].Until}
+	for _, e := range errors {
+		total.Count += e.Count
+		total.Unknown += e.Unknown
+		total.From, total.Until = min(total.From, e.From), max(total.Until, e.Until)
+		total.Nodes = distinct.Append(total.Nodes, e.Nodes...)
+	}
+	slices.Sort(total.Nodes)
+	return total
+}
+
+// second shows a time in seconds since the load's start, if the history has times.
+func (b *builder) second(since float64) string {
+	if b.Latency.Untimed {
+		return ""
+	}
+	return b.Moment(b.Latency.Start + time.Duration(since*float64(time.Second)))
+}

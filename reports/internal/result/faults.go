@@ -1,0 +1,88 @@
+package result
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// briefFaults is the most faults that have a row in a brief result.
+const briefFaults = 8
+
+// faults has what each fault did. If some are left out, a last row has the worst times of all.
+func (b *builder) faults() Table {
+	times := append(numbers("recovery", "failover", "catchup"), extras("leader_gap")...)
+	t := Table{Title: "Faults", Columns: slices.Concat([]Column{key("fault")}, numbers("at", "for", "errors"), times)}
+	t.Columns = append(t.Columns, Column{Name: "variant", Text: true, Extra: true})
+	if b.full {
+		t.Columns = append(t.Columns, Column{Name: "back at 90 %"}, Column{Name: "evidence", Text: true})
+	}
+	for _, f := range b.Worst(b.limit(briefFaults, summary.FaultsShown)) {
+		t.Rows = append(t.Rows, b.faultRow(f)[:len(t.Columns)])
+	}
+	t.explain("≥", "it wasn't seen to end")
+	t.explain("≤", "no write was sent for a part of that time")
+	if omitted := len(b.Faults) - len(t.Rows); omitted > 0 {
+		worst := slices.Concat(cells("worst of all", "", "", ""), b.figures("%s.max", times), cells("", "", ""))
+		t.Rows = append(t.Rows, worst[:len(t.Columns)])
+		t.Notes = append(t.Notes, plural(omitted, "fault")+" with shorter times left out")
+	}
+	return t.withoutEmptyColumns()
+}
+
+// faultRow has a cell for each column of a full result.
+func (b *builder) faultRow(f summary.Fault) []Cell {
+	variant := summary.Clip(f.Shape, 40)
+	f.Shape = ""
+	name, errors, recovery, back := Cell{Text: b.Describe(f.Fault)}, claims.NoFigure, showRecovery(f), summary.ShowRecovery(f.Back)
+	if !f.TookEffect && !f.Unverified {
+		name, recovery = Cell{Text: name.Text + ": no effect", Alarm: true}, claims.NoFigure
+	}
+	if f.Sent > 0 {
+		errors = units.ShowShare(float64(f.Errors) / float64(f.Sent))
+	}
+	if f.Back == 0 {
+		back = "never fell"
+	}
+	catchUp, _, _ := strings.Cut(summary.ShowCatchUp(f), " (") // without the member's name
+	evidence := summary.Clip(strings.Trim(strings.Join(f.Evidence, "; ")+"; "+f.Error, "; "), 300)
+	return slices.Concat(
+		[]Cell{name}, cells(b.Moment(f.Begin()), claims.ShowDuration(f.Over()-f.Begin()), errors),
+		cells(recovery, summary.ShowFailover(f), catchUp, claims.ShowDuration(f.LeaderGap)), cells(variant, back, evidence),
+	)
+}
+
+// showRecovery marks a time as an upper bound if the store may have been back notably earlier, while all clients were waiting.
+func showRecovery(f summary.Fault) string {
+	switch {
+	case f.Resumed == summary.Never:
+		return "≥ " + claims.ShowDuration(f.AtLeast)
+	case f.Resumed-f.AtLeast >= max(100*time.Millisecond, f.Resumed/20):
+		return "≤ " + claims.ShowDuration(f.Resumed)
+	}
+	return claims.ShowDuration(f.Resumed)
+}
+
+// gaps is a line with the longest times without any success, without a write, and without a leader. It says when the longer of the first
+// two began.
+func (b *builder) gaps() []summary.Scope {
+	dated, from := "write_gap", b.WriteGap.From
+	if b.WriteGap.Length() == 0 {
+		dated, from = "unavailable", b.Unavailable.From
+	}
+	var parts []string
+	for _, name := range []string{"unavailable", "write_gap", "leader_gap"} {
+		cell := b.figure(name)
+		if name == dated {
+			cell.Text += " at " + b.Moment(from)
+		}
+		if cell.Figure != "" {
+			parts = append(parts, name+" "+cell.Text)
+		}
+	}
+	return withParts(summary.Scope{Name: "longest", Parts: parts})
+}

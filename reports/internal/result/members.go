@@ -1,0 +1,50 @@
+package result
+
+import (
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+// members has what each member served and used during the whole load.
+func (b *builder) members() Table {
+	measured := slices.Concat(numbers("rate", "errors", "p50", "p99", "unavailable", "memory"), extras("cpu_per_op", "max", "fsync.p99", "database"))
+	if b.full {
+		measured = append(measured, extras("heap", "written_per_op", "fsync.mean", "commit.mean", "commit.p99")...)
+	}
+	t := Table{Title: "Members", Columns: slices.Concat([]Column{key("member"), {Name: "release", Text: true}}, measured)}
+	for _, m := range b.Latency.Members {
+		figures := b.figures("%s{member="+string(m.Node)+"}", measured)
+		if slices.ContainsFunc(figures, func(c Cell) bool { return c.Figure != "" }) {
+			t.Rows = append(t.Rows, append(cells(summary.Clip(string(m.Node), 40), b.release(m.Node)), figures...))
+		}
+	}
+	return t.Select(func(i int) bool {
+		return slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[i].Text != "" && row[i].Text != claims.NoFigure })
+	})
+}
+
+// release returns the release that a member was last moved to, or "" if it kept its own.
+func (b *builder) release(node history.NodeID) (release string) {
+	for _, f := range b.Faults {
+		for _, down := range f.Downtimes {
+			if down.Node == node && down.Release != "" {
+				release = summary.Clip(down.Release, 40)
+			}
+		}
+	}
+	return release
+}
+
+// membersByPhase shows whose clients noticed the faults.
+func (b *builder) membersByPhase() Table {
+	t := Table{Title: "Members by phase", Columns: slices.Concat([]Column{key("member"), key("phase")}, speedColumns)}
+	for _, m := range b.Latency.Members {
+		if b.hasPhases() {
+			t.Rows = append(t.Rows, b.speedRows(summary.Clip(string(m.Node), 40), "all", phases, string(m.Node))...)
+		}
+	}
+	return t
+}

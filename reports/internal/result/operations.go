@@ -1,0 +1,124 @@
+package result
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
+	"github.com/whitewater-kv/whitewater/reports/summary"
+)
+
+var (
+	latencyColumns = slices.Concat(numbers("p50", "p90", "p99", "max"), extras("mean"))
+	speedColumns   = slices.Concat(numbers("rate", "errors"), latencyColumns)
+	phases         = []string{latency.Quiet, latency.Faulty, latency.Recovery}
+)
+
+// briefOperations is the most kinds of operations that have rows in a brief result.
+const briefOperations = 5
+
+// operations has each kind of operation by phase, the whole load, and the workload's own figures.
+func (b *builder) operations() Table {
+	t := Table{Title: "Operations", Columns: slices.Concat([]Column{key("operation"), key("phase")}, speedColumns)}
+	ops := b.Latency.Ops[:min(len(b.Latency.Ops), b.limit(briefOperations, len(b.Latency.Ops)))]
+	ofEach, ofAll := []string{latency.All}, []string{latency.All}
+	if b.hasPhases() && b.full {
+		ofEach, ofAll = append(phases, latency.All), append(phases, latency.All)
+	} else if b.hasPhases() {
+		ofEach, ofAll = []string{latency.Quiet, latency.Faulty}, []string{latency.Recovery, latency.All}
+	}
+	for _, op := range ops {
+		t.Rows = append(t.Rows, b.speedRows(op, op, ofEach, "")...)
+	}
+	if len(b.Latency.Ops) > 1 || b.hasPhases() && !b.full {
+		t.Rows = append(t.Rows, b.speedRows(latency.All, latency.All, ofAll, "")...)
+	}
+	for _, lag := range []string{"watch.lag", "expiry.lag"} {
+		if _, measured := b.document.Measure(lag + ".max"); measured {
+			t.Rows = append(t.Rows, slices.Concat(cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".%s", latencyColumns)))
+		}
+	}
+	if phase := b.Typical(latency.All); !b.full && b.queued(phase) {
+		t.Rows = append(t.Rows, slices.Concat(cells("from sending", b.phaseLabel(phase), "", ""), b.sent(latency.All, phase)))
+	}
+	t.explain("≥", "some got no response")
+	t.explain(claims.NoFigure, "too few samples")
+	if rarer := len(b.Latency.Ops) - len(ops); rarer > 0 {
+		t.Notes = append(t.Notes, fmt.Sprintf("%d rarer kinds left out", rarer))
+	}
+	return t.withoutEmptyColumns()
+}
+
+// hasPhases reports whether a fault has divided the load into phases.
+func (b *builder) hasPhases() bool {
+	return b.Latency.Span(latency.Faulty)+b.Latency.Span(latency.Recovery) > 0
+}
+
+func (b *builder) phaseLabel(phase string) string {
+	if !b.hasPhases() {
+		return ""
+	}
+	return phase
+}
+
+// speedRows returns a row for each phase in which the operation was due. If a member is named, the figures are its own.
+func (b *builder) speedRows(label, op string, phases []string, member string) (rows [][]Cell) {
+	for _, phase := range phases {
+		scope := phase
+		if member != "" {
+			scope += ",member=" + member
+		}
+		figures := b.figures(op+".%s{"+scope+"}", speedColumns)
+		if slices.ContainsFunc(figures, func(c Cell) bool { return c.Figure != "" }) {
+			rows = append(rows, append(cells(label, b.phaseLabel(phase)), figures...))
+		}
+	}
+	return rows
+}
+
+// figures returns a cell for each column, by putting its name into the format of a figure's name.
+func (b *builder) figures(format string, columns []Column) (row []Cell) {
+	for _, column := range columns {
+		row = append(row, b.figure(fmt.Sprintf(format, column.Name)))
+	}
+	return row
+}
+
+// queued reports whether the wait for a free client is a large part of a phase's latencies.
+func (b *builder) queued(phase string) bool {
+	r := b.Latency
+	due, sent := r.Latency(latency.All, phase, latency.Due), r.Latency(latency.All, phase, latency.Send)
+	return r.Open && r.Delayed(latency.All, phase) && (due.Mean()-r.Slips.Mean() > sent.Mean()*5/4 || due.Count() > sent.Count()*5/4)
+}
+
+// sent returns the latencyColumns of an operation, without the time that it waited to be sent.
+func (b *builder) sent(op, phase string) []Cell {
+	h := b.Latency.Latency(op, phase, latency.Send)
+	return cells(claims.ShowQuantile(h, .5), claims.ShowQuantile(h, .9), claims.ShowQuantile(h, .99), claims.ShowQuantile(h, 1), claims.ShowMean(h))
+}
+
+// fromSending has the latencies of an open loop as a closed loop would have measured them.
+func (b *builder) fromSending() Table {
+	t := Table{Title: "Latency from sending", Columns: slices.Concat([]Column{key("from sending"), key("phase")}, latencyColumns)}
+	for _, op := range b.Latency.Ops {
+		for _, phase := range phases {
+			if b.Latency.Open && b.Latency.Count(latency.Filter{Op: op, Phase: phase, Outcomes: latency.Waited}) > 0 {
+				t.Rows = append(t.Rows, append(cells(op, b.phaseLabel(phase)), b.sent(op, phase)...))
+			}
+		}
+	}
+	return t.withoutEmptyColumns()
+}
+
+// Histogram is the distribution of all operations' latencies.
+type Histogram struct {
+	Phase string // "" = the load has no phases
+	Bars  []summary.Bar
+}
+
+func (b *builder) histogram() Histogram {
+	const briefBars, fullBars = 5, 10
+	phase := b.Typical(latency.All)
+	return Histogram{b.phaseLabel(phase), summary.HistogramOf(b.Summary, phase, b.limit(briefBars, fullBars))}
+}
