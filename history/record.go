@@ -115,14 +115,15 @@ type Fault struct {
 	Purpose string `json:"purpose,omitempty"`
 	// Downtimes has the turn of each target, if the fault restarts them one after the other.
 	Downtimes []Downtime `json:"downtimes,omitempty"`
+	// Release is the one that an upgrade or a downgrade has moved all targets to.
+	Release string `json:"release,omitempty"`
 }
 
 // Downtime lasts from asking a member to shut down until it is started again.
 type Downtime struct {
-	Node    NodeID        `json:"node"`
-	From    time.Duration `json:"from"`
-	To      time.Duration `json:"to"`
-	Release string        `json:"release,omitempty"` // that it was started with, if that changed
+	Node NodeID        `json:"node"`
+	From time.Duration `json:"from"`
+	To   time.Duration `json:"to"`
 }
 
 // Reign is the beginning of a time in which one member acknowledged all writes.

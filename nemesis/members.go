@@ -93,6 +93,7 @@ func rolling(by int) func(context.Context, *cluster.Cluster, Hit) (Heal, error) 
 				return func(ctx context.Context) error { return back(ctx, c, n, now) }, err
 			}
 		}
+		hit.notes.release = names[next]
 		return nothing, nil
 	}
 }
@@ -124,7 +125,7 @@ func replace(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID,
 	if hit.KeepsLoad {
 		end, patience = stopGracefully, gracePeriod
 	}
-	endDowntime := hit.beginDowntime(n, c.Releases.Names()[release])
+	endDowntime := hit.beginDowntime(n)
 	if err := end(ctx, c, hit, n, patience); err != nil {
 		return err
 	}

@@ -162,6 +162,7 @@ type notes struct {
 	wiped, abandoned  []history.NodeID
 	link              []history.NodeID // see history.Fault
 	downtimes         []history.Downtime
+	release           string
 	held              func() int64 // returns the bytes in the connection that the fault holds
 }
 

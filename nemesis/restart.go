@@ -80,7 +80,7 @@ func restartMember(ctx context.Context, c *cluster.Cluster, hit Hit, n history.N
 	if err := ctx.Err(); err != nil {
 		return doing("restart", n, err)
 	}
-	endDowntime := hit.beginDowntime(n, "")
+	endDowntime := hit.beginDowntime(n)
 	if err := stopGracefully(ctx, c, hit, n, gracePeriod); err != nil {
 		return err
 	}
@@ -94,13 +94,13 @@ func restartMember(ctx context.Context, c *cluster.Cluster, hit Hit, n history.N
 	return awaitHealth(ctx, c, n)
 }
 
-// beginDowntime notes that a member is about to be stopped. Call the result just before it is started again, with another release if one is named.
-func (h Hit) beginDowntime(n history.NodeID, release string) (end func()) {
+// beginDowntime notes that a member is about to be stopped. Call the result just before it is started again.
+func (h Hit) beginDowntime(n history.NodeID) (end func()) {
 	from := h.now()
 	return func() {
 		h.notes.mu.Lock()
 		defer h.notes.mu.Unlock()
-		h.notes.downtimes = append(h.notes.downtimes, history.Downtime{Node: n, From: from, To: h.now(), Release: release})
+		h.notes.downtimes = append(h.notes.downtimes, history.Downtime{Node: n, From: from, To: h.now()})
 	}
 }
 

@@ -331,7 +331,8 @@ func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, h
 	if hit.struck != nil {
 		hit.struck()
 	}
-	f.Active, f.Killed, f.Link, f.Downtimes = r.Now(), hit.notes.killed, hit.notes.link, hit.notes.downtimes
+	f.Active, f.Killed, f.Link = r.Now(), hit.notes.killed, hit.notes.link
+	f.Downtimes, f.Release = hit.notes.downtimes, hit.notes.release
 	if err != nil {
 		fail(f, history.FailedToStrike, fmt.Errorf("inject: %w", err))
 	}

@@ -26,13 +26,13 @@ var guideSteps = map[string][]guideStep{
 	"compose.md": {},
 	"throughput.md": {
 		{"", 0, []string{`fsync +p50`, `✓  loopback`}},
-		{"--target memkv --seed 1 --duration 10s --warmup 0s --key-space-size 100", 0, []string{`✓ linearizable`, `claims +✓ read\.sustained >= 2000/s`}},
+		{"--target memkv --seed 1 --duration 10s --warmup 0s --key-space-size 100", 0, []string{`Porcupine confirms`, `claims +✓ read\.sustained >= 2000/s`}},
 		{"", 0, []string{`claims +✓ read\.sustained >= 2000/s.*\n +. read\.p99 < 25ms`}},
 		{"", 4, []string{`claims +\? read\.sustained >= 5000/s .*the offered read rate was only 2000/s`}},
 	},
 	"ci.md": {
 		{"", 0, []string{`failover\.yaml is valid`}},
-		{"--target memkv --seed 1", 0, []string{`1 fault, took effect`, `✓ linearizable +✓ durable`, `claims +✓ recovery\.max < 8s`}},
+		{"--target memkv --seed 1", 0, []string{`1 fault, took effect`, `Porcupine confirms`, `claims +✓ recovery\.max < 8s`}},
 		{"--target memkv --seed 1", 3, []string{`CLAIM MISSED`, `✗ leader_changes == 0`}},
 		{"", 0, []string{`<failure type="claim" message="measured \d+"`}},
 		{"", 0, []string{`^\S+ +failover +CLAIM MISSED`}},
@@ -42,7 +42,7 @@ var guideSteps = map[string][]guideStep{
 		{"--seed 2", 3, []string{`CLAIM MISSED`, `claims +✗ recovery\.max < 8s`}},
 	},
 	"fault.md": {
-		{"--simulate --seed 1", 0, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `✓ linearizable +✓ durable`}},
+		{"--simulate --seed 1", 0, []string{`fault partition n\d \(leader\)`, `healed partition`, `1 fault, took effect`, `Porcupine confirms`}},
 		{"--simulate --seed 1", 1, []string{`VIOLATION  Stale read`, `proof +key (r\d+|probe)`, `get (r\d+|probe) serializable .*✗`, `✗ linearizable +✓ durable`}},
 	},
 	"hunt.md": {

@@ -79,7 +79,8 @@ func TestStories(t *testing.T) {
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "awaits": awaits, "guards": guards, "nowhere": nowhere,
-			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches, "clock": setClock, "sshhost": sshHost},
+			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches, "clock": setClock, "sshhost": sshHost,
+			"passed": passed, "figure": figure},
 	})
 }
 

@@ -245,7 +245,7 @@ func (w *pairing) judgePass(asked *scenarios.Scenario, d decision) {
 			staleReads++
 		}
 	}))
-	if staleReads > 0 && strings.Contains(d.said, "✓ linearizable") && !strings.Contains(d.said, "weren't checked") {
+	if staleReads > 0 && (strings.Contains(d.said, "✓ linearizable") || strings.Contains(d.said, "Porcupine confirms")) && !strings.Contains(d.said, "weren't checked") {
 		w.t.Errorf("linearizable has a tick for reads that it left out: %s", d.said)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/series"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -27,6 +28,8 @@ import (
 // Each row of the metrics table has the same value in claims, comparisons, baselines, repeats, matrices, and exports.
 func TestEveryMetricEverywhere(t *testing.T) {
 	h := runWithEverything(t)
+	checks := checker.Judge(t.Context(), h, []string{"linearizable", "durable"}, checker.Limits{})
+	addExpiry(h)
 	for _, counted := range []bool{false, true} {
 		var options reports.Options
 		if counted {
@@ -49,7 +52,7 @@ func TestEveryMetricEverywhere(t *testing.T) {
 				options.Work.Values[m.Name] = float64(i)
 			}
 		}
-		sum := reports.Summarise(h, checker.Judge(t.Context(), h, []string{"linearizable", "durable"}, checker.Limits{}), options)
+		sum := reports.Summarise(h, checks, options)
 		sum.Exit = reports.ExitPass
 		stored, baseline := storedRuns(t, sum)
 		texts := seriesTexts(t, sum)
@@ -82,6 +85,22 @@ faults: {at: [{t: 3s, do: kill, target: leader, for: 4s}]}
 		}
 	}
 	return h
+}
+
+// addExpiry adds a lease of one second, whose key is deleted a second late.
+func addExpiry(h *history.History) {
+	h.Meta.Traits = append(h.Meta.Traits, traits.ExpiringLeases)
+	at := h.Meta.LoadStart + time.Second
+	for _, op := range []history.Op{
+		{Request: history.Request{Kind: history.Grant, TTL: 1}, Result: history.Result{Lease: 7, TTL: 1}},
+		{Request: history.Request{Kind: history.Put, Key: "leased", Value: "1", Lease: 7}},
+	} {
+		op.ID, op.Process, op.Node, op.Result.Outcome = len(h.Ops), 10000, "n1", history.OK
+		op.Due, op.Call, op.Return = at, at, at+time.Millisecond
+		h.Ops, at = append(h.Ops, op), at+2*time.Millisecond
+	}
+	deletion := history.WatchResponse{At: at + 2*time.Second, Events: []history.Event{{Delete: true, KV: history.KV{Key: "leased"}}}}
+	h.Watches = append(h.Watches, history.Watch{ID: len(h.Watches), Node: "n1", Purpose: "load", Responses: []history.WatchResponse{deletion}})
 }
 
 // storedRuns returns enough copies of a run for a comparison, as they are read from a directory and from a baseline.

@@ -317,9 +317,10 @@ func (c outageCase) wrongSilence(t *testing.T, sum *reports.Summary, served []re
 			last, longest = r.to, max(longest, r.to-last)
 		}
 	}
-	want := "no operation succeeded for " + claims.ShowDuration(max(longest, sum.Latency.Length-last))
-	if !strings.Contains(briefResult(t, sum), want) {
-		return []string{"the result doesn't say: " + want}
+	want := claims.ShowDuration(max(longest, sum.Latency.Length-last))
+	got, _ := sum.Document().Measure("unavailable")
+	if !strings.HasSuffix(got.String(), want) || !strings.Contains(briefResult(t, sum), "unavailable "+got.String()) {
+		return []string{"the result doesn't say that the store was unavailable for " + want}
 	}
 	return nil
 }

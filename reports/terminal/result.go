@@ -139,7 +139,7 @@ func (b *block) mark(v checker.Verdict) string {
 	return b.style.paint("?", yellow)
 }
 
-// checks shows what was judged, unless Porcupine has already confirmed a PASS. What had nothing to judge is named apart.
+// checks shows what was judged, unless all of it passed and the first line has Porcupine's opinion. What had nothing to judge is named apart.
 func (b *block) checks() {
 	var marks []string
 	for _, r := range b.s.Checks {
@@ -150,13 +150,16 @@ func (b *block) checks() {
 		}
 	}
 	skipped := b.s.Skipped()
-	if !b.style.Verbose { // this is the only one that readers take for granted
-		skipped = slices.DeleteFunc(skipped, func(name string) bool { return name != "linearizable" })
+	if !b.style.Verbose { // readers only take these for granted
+		skipped = slices.DeleteFunc(skipped, func(name string) bool { return name != "linearizable" && name != "durable" })
 	}
 	if len(skipped) > 0 && !result.NeverBegan(b.s) {
 		marks = append(marks, b.mark(checker.Skipped)+" nothing to check: "+b.style.paint(strings.Join(skipped, ", "), dim))
 	}
-	if b.style.Verbose || b.confirmation() == "" {
+	qualified := func(r checker.Result) bool {
+		return r.Verdict == checker.Unknown || r.Verdict == checker.Fail || r.Extent != ""
+	}
+	if b.style.Verbose || b.confirmation() == "" || slices.ContainsFunc(b.s.Checks, qualified) {
 		b.list("checks", "   ", marks)
 	}
 	b.reasons()

@@ -93,7 +93,7 @@ func throughputClaim(w workspace) {
 
 func faultExperiment(w workspace) {
 	w.run(0, shortRun+" --failover --fault partition:leader@1s+3s")
-	w.expect("writes resumed", "stdout")
+	w.expect("recovery  failover", "stdout")
 }
 
 func targetFile(w workspace) {

@@ -29,10 +29,8 @@ func (b *builder) members() Table {
 // release returns the release that a member was last moved to, or "" if it kept its own.
 func (b *builder) release(node history.NodeID) (release string) {
 	for _, f := range b.Faults {
-		for _, down := range f.Downtimes {
-			if down.Node == node && down.Release != "" {
-				release = summary.Clip(down.Release, 40)
-			}
+		if f.Release != "" && slices.Contains(f.Nodes, node) {
+			release = summary.Clip(f.Release, 40)
 		}
 	}
 	return release
