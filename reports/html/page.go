@@ -10,7 +10,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -25,7 +24,6 @@ type page struct {
 	Tone         string       // "good", "bad", "open": the verdict's colour
 	TimelineData template.JS
 	Cause        *causeView
-	Tested       []string
 	Gaps         []history.Coverage // those beside the verdict; the coverage record has all of them
 	Overview     overview
 	Facts        []fact
@@ -38,7 +36,6 @@ type page struct {
 	Merged       bool // some lanes are
 	TimeAxis     []tick
 	SomeFaults   string // says that these aren't all
-	Percentiles  []percentileRow
 	Omission     string
 	Outcomes     []outcomeRow
 	Members      []memberRow
@@ -88,7 +85,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	case s.Latency.Start == 0:
 		p.Clock = "clock of the run"
 	}
-	p.Tested, p.Facts, p.Cause = tested(s), facts(s), newCauseView(s.Cause)
+	p.Facts, p.Cause = facts(s), newCauseView(s.Cause)
 	p.Overview = newOverview(s, folder)
 	p.Full = result.Full(s)
 	p.Gaps = briefGaps(s)
@@ -121,7 +118,7 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.SomeFaults = fmt.Sprintf("The charts and the table show %d of %d faults: those that had no effect or took longest to recover from. faults.jsonl has all.",
 			summary.FaultsShown, len(s.Faults))
 	}
-	p.Percentiles, p.Outcomes = percentileRows(s), outcomeRows(s)
+	p.Outcomes = outcomeRows(s)
 	p.Members, p.UsageCharts = memberRows(s), usageCharts(s)
 	p.Leaders, p.Elections = leaders(s), electionRows(s)
 	p.Aria, p.Marked = aria(s), violationTime(s) != nil
@@ -149,32 +146,6 @@ func tone(exit int) string {
 	return "open"
 }
 
-// tested says in a few words what was tested: the store, the workload, the length, and the kinds of faults.
-func tested(s *summary.Summary) (parts []string) {
-	if s.Meta.Target != "" && len(s.Meta.Nodes) > 0 {
-		parts = append(parts, fmt.Sprintf("%s × %d", s.Meta.System(), len(s.Meta.Nodes)))
-	}
-	if s.Meta.Workload != "" {
-		parts = append(parts, strings.TrimSuffix("workload "+s.Meta.Workload+", "+consistency(s.Meta.Level, s.Meta.Consistency), ", "))
-	}
-	if s.Timeline != nil {
-		parts = append(parts, "simulated time")
-	}
-	if s.Timed() {
-		parts = append(parts, claims.ShowDuration(s.Latency.Length))
-	}
-	var kinds []string
-	for _, f := range s.Faults {
-		kinds = distinct.Append(kinds, f.Name)
-	}
-	if len(kinds) > 0 {
-		return append(parts, "faults: "+summary.Clip(strings.Join(kinds, ", "), 80))
-	} else if s.Total > 0 {
-		return append(parts, "no faults")
-	}
-	return parts
-}
-
 // facts identify a run.
 func facts(s *summary.Summary) []fact {
 	all := []fact{{"seed", fmt.Sprint(s.Meta.Seed)}, {"exit code", fmt.Sprint(s.Exit)}}
@@ -188,20 +159,6 @@ func facts(s *summary.Summary) []fact {
 		all = append(all, fact{"revision offset", fmt.Sprintf("+%d", s.Meta.RevisionOffset)})
 	}
 	return all
-}
-
-// consistency names the level of a target file, or else spells out the letters of etcd's benchmark.
-func consistency(level, name string) string {
-	if level != "" {
-		return "level " + summary.Clip(level, 40)
-	}
-	switch name {
-	case "l":
-		return "linearizable"
-	case "s":
-		return "serializable"
-	}
-	return name
 }
 
 func count(n int) string { return claims.Thousands(int64(n)) }

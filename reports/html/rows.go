@@ -9,35 +9,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-type percentileRow struct {
-	Op, Phase, From string
-	Values          []string // p50, p90, p99, p99.9, p99.99, max
-	Count           string
-	First           bool // of its operation and phase
-}
-
-// shownQuantiles are the columns of the table. One that rests on less than an operation is left empty.
-var shownQuantiles = []float64{.5, .9, .99, .999, .9999, 1}
-
-func percentileRows(s *summary.Summary) (rows []percentileRow) {
-	for _, op := range s.Latency.Ops {
-		for _, phase := range []string{latency.Quiet, latency.Faulty, latency.Recovery} {
-			for _, face := range latency.Faces {
-				h := s.Latency.Latency(op, phase, face)
-				if h.Count() == 0 || face == latency.Send && !s.Latency.Open {
-					continue
-				}
-				row := percentileRow{Op: op, Phase: phase, From: face.Origin(), Count: claims.Thousands(h.Count()), First: face == latency.Due}
-				for _, q := range shownQuantiles {
-					row.Values = append(row.Values, claims.ShowQuantile(h, q))
-				}
-				rows = append(rows, row)
-			}
-		}
-	}
-	return rows
-}
-
 type outcomeRow struct{ Op, Outcome, Class, Count, Share, First, Last string }
 
 func outcomeRows(s *summary.Summary) (rows []outcomeRow) {

@@ -33,7 +33,7 @@ type Fault struct {
 	// Sent counts the operations that were due from its start until it was over, and Errors those of them that didn't succeed.
 	Sent, Errors int64
 
-	episode episode // that Resumed is about
+	episode Span // that Resumed is about
 }
 
 // Begin is when the fault struck. Clients may feel it from then on, even if its injection takes a while.
@@ -140,7 +140,7 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 		}
 		r := t.resumption(i, end)
 		fault := Fault{
-			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.episode, Back: t.comebacks[i].back(f.Start),
+			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.Span, Back: t.comebacks[i].back(f.Start),
 			LeaderGap: longestBetween(leaderless, f.Start, until), Unverified: imported,
 		}
 		fault.Sent, fault.Errors = t.outcomes.between(fault.Begin(), fault.Over())

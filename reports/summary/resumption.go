@@ -6,15 +6,9 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// episode is a run of outages with too little service between them to call the store recovered.
-type episode struct {
-	Span
-	outages int
-}
-
 // resumption says how writes came back after a fault.
 type resumption struct {
-	episode               // the longest, as clients saw it
+	Span                  // the longest episode, as clients saw it
 	atLeast time.Duration // how long the store is known to have needed
 	never   bool          // the load ended first
 }
@@ -39,7 +33,7 @@ func (t *faultTally) outagesOf(i int) (own []history.Outage) {
 // resumption returns the longer of the wait for a fault's first write, and its longest episode. The load ended at end.
 func (t *faultTally) resumption(i int, end time.Duration) resumption {
 	first, acknowledged := t.firstOK(t.faults[i], end)
-	r := resumption{episode: episode{first, 1}, atLeast: max(0, first.Length()-t.unasked[first.To]), never: !acknowledged}
+	r := resumption{Span: first, atLeast: max(0, first.Length()-t.unasked[first.To]), never: !acknowledged}
 	var seen, certain []Span
 	for _, o := range t.outagesOf(i) {
 		seen = append(seen, Span{o.From, o.To})
@@ -50,7 +44,7 @@ func (t *faultTally) resumption(i int, end time.Duration) resumption {
 	}
 	for _, e := range t.episodes(seen, t.faults[i]) {
 		if e.Length() > r.Length() {
-			r.episode = e
+			r.Span = e
 		}
 	}
 	for _, e := range t.episodes(certain, t.faults[i]) {
@@ -59,9 +53,9 @@ func (t *faultTally) resumption(i int, end time.Duration) resumption {
 	return r
 }
 
-// episodes groups the outages of a fault. Those that begin during its injection stay apart, because each has a cause of its own, such as
-// the next member of a rolling upgrade.
-func (t *faultTally) episodes(outages []Span, f *history.Fault) (all []episode) {
+// episodes joins the outages of a fault that have too little service between them to call the store recovered. Those that begin during its
+// injection stay apart, because each has a cause of its own, such as the next member of a rolling upgrade.
+func (t *faultTally) episodes(outages []Span, f *history.Fault) (all []Span) {
 	steps := t.injection(f)
 	start, active := steps[0], steps[len(steps)-1]
 	for _, o := range outages {
@@ -71,9 +65,8 @@ func (t *faultTally) episodes(outages []Span, f *history.Fault) (all []episode) 
 			all[n].To = max(all[n].To, o.To)
 		case n >= 0 && o.From > active && o.From-all[n].To < history.ForGood:
 			all[n].To = o.To
-			all[n].outages++
 		default:
-			all = append(all, episode{Span{max(o.From, start), o.To}, 1})
+			all = append(all, Span{max(o.From, start), o.To})
 		}
 	}
 	return all

@@ -4,13 +4,12 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // members has what each member served and used during the whole load.
 func (b *builder) members() Table {
-	measured := slices.Concat(numbers("rate", "errors", "p50", "p99", "unavailable", "memory"), extras("cpu_per_op", "max", "fsync.p99", "database"))
+	measured := slices.Concat(numbers("rate", "errors", "p50", "p99", "unavailable"), extras("memory", "cpu_per_op", "max", "fsync.p99", "database"))
 	if b.full {
 		measured = append(measured, extras("heap", "written_per_op", "fsync.mean", "commit.mean", "commit.p99")...)
 	}
@@ -21,9 +20,7 @@ func (b *builder) members() Table {
 			t.Rows = append(t.Rows, append(cells(summary.Clip(string(m.Node), 40), b.release(m.Node)), figures...))
 		}
 	}
-	return t.Select(func(i int) bool {
-		return slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[i].Text != "" && row[i].Text != claims.NoFigure })
-	})
+	return t.withoutEmptyColumns()
 }
 
 // release returns the release that a member was last moved to, or "" if it kept its own.
@@ -38,11 +35,11 @@ func (b *builder) release(node history.NodeID) (release string) {
 
 // membersByPhase shows whose clients noticed the faults.
 func (b *builder) membersByPhase() Table {
-	t := Table{Title: "Members by phase", Columns: slices.Concat([]Column{key("member"), key("phase")}, speedColumns)}
+	t := Table{Title: "Members by phase", Columns: slices.Concat([]Column{key("member"), key("phase")}, b.speedColumns())}
 	for _, m := range b.Latency.Members {
 		if b.hasPhases() {
 			t.Rows = append(t.Rows, b.speedRows(summary.Clip(string(m.Node), 40), "all", phases, string(m.Node))...)
 		}
 	}
-	return t
+	return t.withoutEmptyColumns()
 }

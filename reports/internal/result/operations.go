@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,18 +10,25 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-var (
-	latencyColumns = slices.Concat(numbers("p50", "p90", "p99", "max"), extras("mean"))
-	speedColumns   = slices.Concat(numbers("rate", "errors"), latencyColumns)
-	phases         = []string{latency.Quiet, latency.Faulty, latency.Recovery}
-)
+var phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
+
+func (b *builder) latencyColumns() []Column {
+	if b.full {
+		return slices.Concat(numbers("p50", "p90", "p99"), extras("p99.9", "p99.99"), numbers("max", "mean"))
+	}
+	return append(numbers("p50", "p90", "p99", "max"), extras("mean")...)
+}
+
+func (b *builder) speedColumns() []Column {
+	return append(numbers("rate", "errors"), b.latencyColumns()...)
+}
 
 // briefOperations is the most kinds of operations that have rows in a brief result.
 const briefOperations = 5
 
 // operations has each kind of operation by phase, the whole load, and the workload's own figures.
 func (b *builder) operations() Table {
-	t := Table{Title: "Operations", Columns: slices.Concat([]Column{key("operation"), key("phase")}, speedColumns)}
+	t := Table{Title: "Operations", Columns: slices.Concat([]Column{key("operation"), key("phase")}, b.speedColumns())}
 	ops := b.Latency.Ops[:min(len(b.Latency.Ops), b.limit(briefOperations, len(b.Latency.Ops)))]
 	ofEach, ofAll := []string{latency.All}, []string{latency.All}
 	if b.hasPhases() && b.full {
@@ -36,18 +44,19 @@ func (b *builder) operations() Table {
 	}
 	for _, lag := range []string{"watch.lag", "expiry.lag"} {
 		if _, measured := b.document.Measure(lag + ".max"); measured {
-			t.Rows = append(t.Rows, slices.Concat(cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".%s", latencyColumns)))
+			t.Rows = append(t.Rows, slices.Concat(cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".%s", b.latencyColumns())))
 		}
 	}
 	if phase := b.Typical(latency.All); !b.full && b.queued(phase) {
 		t.Rows = append(t.Rows, slices.Concat(cells("from sending", b.phaseLabel(phase), "", ""), b.sent(latency.All, phase)))
 	}
+	t = t.withoutEmptyColumns()
 	t.explain("≥", "some got no response")
 	t.explain(claims.NoFigure, "too few samples")
 	if rarer := len(b.Latency.Ops) - len(ops); rarer > 0 {
 		t.Notes = append(t.Notes, fmt.Sprintf("%d rarer kinds left out", rarer))
 	}
-	return t.withoutEmptyColumns()
+	return t
 }
 
 // hasPhases reports whether a fault has divided the load into phases.
@@ -69,7 +78,7 @@ func (b *builder) speedRows(label, op string, phases []string, member string) (r
 		if member != "" {
 			scope += ",member=" + member
 		}
-		figures := b.figures(op+".%s{"+scope+"}", speedColumns)
+		figures := b.figures(op+".%s{"+scope+"}", b.speedColumns())
 		if slices.ContainsFunc(figures, func(c Cell) bool { return c.Figure != "" }) {
 			rows = append(rows, append(cells(label, b.phaseLabel(phase)), figures...))
 		}
@@ -93,14 +102,22 @@ func (b *builder) queued(phase string) bool {
 }
 
 // sent returns the latencyColumns of an operation, without the time that it waited to be sent.
-func (b *builder) sent(op, phase string) []Cell {
+func (b *builder) sent(op, phase string) (row []Cell) {
 	h := b.Latency.Latency(op, phase, latency.Send)
-	return cells(claims.ShowQuantile(h, .5), claims.ShowQuantile(h, .9), claims.ShowQuantile(h, .99), claims.ShowQuantile(h, 1), claims.ShowMean(h))
+	for _, column := range b.latencyColumns() {
+		c, _ := claims.ParseName(column.Name) // they are all metrics
+		text := claims.ShowQuantile(h, cmp.Or(c.Metric.Quantile, 1))
+		if column.Name == "mean" {
+			text = claims.ShowMean(h)
+		}
+		row = append(row, Cell{Text: text})
+	}
+	return row
 }
 
 // fromSending has the latencies of an open loop as a closed loop would have measured them.
 func (b *builder) fromSending() Table {
-	t := Table{Title: "Latency from sending", Columns: slices.Concat([]Column{key("from sending"), key("phase")}, latencyColumns)}
+	t := Table{Title: "Latency from sending", Columns: slices.Concat([]Column{key("from sending"), key("phase")}, b.latencyColumns())}
 	for _, op := range b.Latency.Ops {
 		for _, phase := range phases {
 			if b.Latency.Open && b.Latency.Count(latency.Filter{Op: op, Phase: phase, Outcomes: latency.Waited}) > 0 {

@@ -3,6 +3,8 @@ package result
 import (
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
 // Table is a block with rows and columns. It has no rows if the run has no data for it.
@@ -66,10 +68,12 @@ func (t Table) Select(keep func(column int) bool) Table {
 	return selected
 }
 
-// withoutEmptyColumns removes the columns whose cells are all blank.
+// withoutEmptyColumns removes the columns whose cells are all blank, and the extra ones without any figure.
 func (t Table) withoutEmptyColumns() Table {
 	return t.Select(func(i int) bool {
-		return slices.ContainsFunc(t.Rows, func(row []Cell) bool { return row[i].Text != "" })
+		return slices.ContainsFunc(t.Rows, func(row []Cell) bool {
+			return row[i].Text != "" && !(t.Columns[i].Extra && row[i].Text == claims.NoFigure)
+		})
 	})
 }
 
