@@ -43,6 +43,7 @@ type band struct {
 	Name   string  `json:"name"`
 	Label  string  `json:"label"`
 	Colour string  `json:"colour"`
+	Lane   int     `json:"lane,omitempty"`
 }
 
 // curves are the percentile curves of an operation: by "due quiet", "send faulty", …, in milliseconds.
@@ -65,7 +66,7 @@ func chartData(s *summary.Summary) charts {
 		c.Points = append(c.Points, [3]float64{round(s.Since(p.At).Seconds()), round(p.Latency.Seconds()), outcome})
 	}
 	for _, f := range s.Notable() {
-		c.Bands = append(c.Bands, band{From: round(s.Since(f.Begin()).Seconds()), To: round(s.Since(f.End).Seconds()),
+		c.Bands = append(c.Bands, band{From: round(s.Since(f.Begin()).Seconds()), To: round(s.Since(f.End).Seconds()), Lane: f.Lane,
 			Name: f.Name, Label: s.Describe(f.Fault), Colour: plots.Colour(&f.Fault)})
 	}
 	for _, check := range s.Checks {

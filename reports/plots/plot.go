@@ -79,15 +79,18 @@ func (c *canvas) y(v float64) float64 {
 	return height - bottom - max(0, min(1, share))*(height-top-bottom)
 }
 
-// faults shades when they were active, each in a lane of colour with its name above.
+// faults shades when they were active, each in a band of colour with its name above. A band that overlaps an earlier one begins lower.
 func (c *canvas) faults(s *summary.Summary) {
-	room := -1.0
+	const laneHeight, mostLanes = 16, 4
+	var room [mostLanes]float64
 	for _, f := range s.Notable() {
 		from, to := c.x(s.Since(f.Begin()).Seconds()), c.x(s.Since(f.End).Seconds())
-		fmt.Fprintf(c, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s" fill-opacity=".45"/>`, from, top, max(1, to-from), height-top-bottom, Colour(&f.Fault))
-		if from > room {
-			fmt.Fprintf(c, `<text x="%.1f" y="%d" font-size="11" fill="%s">%s</text>`, from, top-5, faint, escape.XML(f.Name))
-			room = from + 7*float64(len(f.Name)) + 6
+		lane := min(f.Lane, mostLanes-1)
+		y := top + lane*laneHeight
+		fmt.Fprintf(c, `<rect x="%.1f" y="%d" width="%.1f" height="%d" fill="%s" fill-opacity=".45"/>`, from, y, max(1, to-from), height-y-bottom, Colour(&f.Fault))
+		if from > room[lane] {
+			fmt.Fprintf(c, `<text x="%.1f" y="%d" font-size="11" fill="%s">%s</text>`, from, y-5, faint, escape.XML(f.Name))
+			room[lane] = from + 7*float64(len(f.Name)) + 6
 		}
 	}
 }

@@ -32,6 +32,8 @@ type Fault struct {
 	CatchUp []CatchUp
 	// Sent counts the operations that were due from its start until it was over, and Errors those of them that didn't succeed.
 	Sent, Errors int64
+	// Lane is its row in charts, from 0: the first one whose faults were over when it began.
+	Lane int
 
 	episode Span // that Resumed is about
 }
@@ -133,6 +135,7 @@ func beside(h *history.History) (all []string) {
 
 func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) []Fault {
 	out := make([]Fault, 0, len(t.faults))
+	var lanes []time.Duration // when each is free again
 	for i, f := range t.faults {
 		until := end
 		if i+1 < len(t.faults) {
@@ -151,6 +154,11 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 		if !r.never {
 			fault.Resumed = r.Length()
 		}
+		fault.Lane = slices.IndexFunc(lanes, func(free time.Duration) bool { return free <= fault.Begin() })
+		if fault.Lane < 0 {
+			fault.Lane, lanes = len(lanes), append(lanes, 0)
+		}
+		lanes[fault.Lane] = fault.Over()
 		out = append(out, fault)
 	}
 	return out

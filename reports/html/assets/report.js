@@ -59,9 +59,9 @@
       const from = u.valToPos(b.from, "x", true), to = u.valToPos(b.to, "x", true);
       ctx.globalAlpha = dark.matches ? 0.2 : 0.3;
       ctx.fillStyle = b.colour;
-      ctx.fillRect(from, bbox.top, Math.max(1, to - from), bbox.height);
+      ctx.fillRect(from, bandTop(u, b), Math.max(1, to - from), bbox.height);
       ctx.globalAlpha = 1;
-      ctx.fillRect(from, bbox.top, Math.max(1, to - from), 3 * devicePixelRatio);
+      ctx.fillRect(from, bandTop(u, b), Math.max(1, to - from), 3 * devicePixelRatio);
     }
     if (data.violation != null) { // a line where the first violation is
       ctx.fillStyle = color("bad");
@@ -69,6 +69,10 @@
     }
     ctx.restore();
     names(u);
+  }
+  // A band that overlaps an earlier one begins lower.
+  function bandTop(u, b) {
+    return u.bbox.top + Math.min(b.lane || 0, 3) * 18 * devicePixelRatio;
   }
   // The faults' names stand above their bands, as far as there is room.
   function names(u) {
@@ -78,12 +82,12 @@
     ctx.fillStyle = color("dim");
     ctx.textAlign = "left";
     ctx.textBaseline = "alphabetic";
-    let room = bbox.left;
+    const room = {}; // for each top of a band, where the next name may begin
     for (const b of data.bands) {
-      const x = u.valToPos(b.from, "x", true), wide = ctx.measureText(b.name).width;
-      if (x < room || x + wide > bbox.left + bbox.width) continue;
-      ctx.fillText(b.name, x, bbox.top - 4 * devicePixelRatio);
-      room = x + wide + 6 * devicePixelRatio;
+      const x = u.valToPos(b.from, "x", true), y = bandTop(u, b), wide = ctx.measureText(b.name).width;
+      if (x < (room[y] ?? bbox.left) || x + wide > bbox.left + bbox.width) continue;
+      ctx.fillText(b.name, x, y - 4 * devicePixelRatio);
+      room[y] = x + wide + 6 * devicePixelRatio;
     }
     ctx.restore();
   }

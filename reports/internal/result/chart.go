@@ -37,11 +37,13 @@ func ChartOf(s *summary.Summary, width int) (Chart, bool) {
 	column := func(at time.Duration) int {
 		return max(0, min(columns-1, int(float64(s.Since(at))/float64(drawn)*float64(columns))))
 	}
-	all := lanes(s.Faults)
-	for _, lane := range all[:min(len(all), mostLanes)] {
-		chart.Lanes = append(chart.Lanes, drawLane(lane, column))
+	hidden := len(s.Faults)
+	for lane := range mostLanes {
+		if own := slices.DeleteFunc(slices.Clone(s.Faults), func(f summary.Fault) bool { return f.Lane != lane }); len(own) > 0 {
+			chart.Lanes, hidden = append(chart.Lanes, drawLane(own, column)), hidden-len(own)
+		}
 	}
-	if hidden := len(slices.Concat(all[min(len(all), mostLanes):]...)); hidden > 0 {
+	if hidden > 0 {
 		chart.Lanes = append(chart.Lanes, fmt.Sprintf("and %d more at the same time", hidden))
 	}
 	return chart, true
@@ -72,18 +74,6 @@ func skyline(seconds []latency.Ended, columns int) string {
 		line.WriteRune(levels[min(level, len(levels)-1)])
 	}
 	return line.String()
-}
-
-// lanes puts each fault into the first lane whose faults were over when it began.
-func lanes(faults []summary.Fault) (all [][]summary.Fault) {
-	for _, f := range faults {
-		free := slices.IndexFunc(all, func(lane []summary.Fault) bool { return lane[len(lane)-1].Over() <= f.Begin() })
-		if free < 0 {
-			free, all = len(all), append(all, nil)
-		}
-		all[free] = append(all[free], f)
-	}
-	return all
 }
 
 // drawLane draws a line for the time of each fault, with as much of its name as fits. Where there is room, a blank separates neighbors.
