@@ -164,6 +164,14 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			},
 			want: map[string][]string{"text": {`exited n1 at 2.00 s with "ENOSPC" (exit status 1)`}},
 		},
+		"a member needs a snapshot": {
+			change: func(h *history.History) { h.Evidence = []history.Evidence{{Node: "n2", Received: 1}} },
+			want:   map[string][]string{"brief": {"snapshots n2 received 1"}},
+		},
+		"a fault has no effect": {
+			faults: `fault 0 [3s 3s 4s 4s] delay n1 nodes=(n1) evidence=("not seen: reads took 1 ms")`,
+			want:   map[string][]string{"brief": {"delay n1: no effect", "not seen: reads took 1 ms"}},
+		},
 		"the load has a watch": {
 			change: func(h *history.History) {
 				late := history.WatchResponse{At: 17 * ms, Events: []history.Event{{KV: history.KV{Key: "k", Mod: 2}}}}

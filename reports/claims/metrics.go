@@ -25,7 +25,7 @@ type Metric struct {
 	OfChecks  bool    // checks decide it, so it doesn't matter when the load was sent
 	// Negligible is set for the metrics that decide a comparison beside rates and latencies. Values below it count as equal.
 	Negligible float64
-	// Label and Chinese name a metric of the members in the HTML report.
+	// Label describes a metric of the members in a few words. The HTML report shows Chinese in place of its name, if asked.
 	Label, Chinese string
 }
 

@@ -12,7 +12,7 @@ import (
 // Texts are the functions with which templates show texts in both languages. The page's script language.js switches between them.
 var Texts = template.FuncMap{"say": say, "label": label, "attribute": attribute, "swap": swap}
 
-// word is one of the page's words, by its key, or the label of a metric.
+// word is one of the page's words, by its key, or the name of a metric.
 func word(key string) (template.HTML, error) {
 	for _, w := range words {
 		if w.Key == key {
@@ -20,7 +20,7 @@ func word(key string) (template.HTML, error) {
 		}
 	}
 	if at := slices.IndexFunc(claims.Metrics, func(m claims.Metric) bool { return m.Name == key }); at >= 0 {
-		return both(claims.Metrics[at].Label, claims.Metrics[at].Chinese), nil
+		return both(key, claims.Metrics[at].Chinese), nil
 	}
 	return "", fmt.Errorf("no word for %q", key)
 }

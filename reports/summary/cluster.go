@@ -38,15 +38,16 @@ type Stretch struct {
 
 // Member is what became of a member in the run.
 type Member struct {
-	Node     history.NodeID
-	Restarts int
-	DBBytes  int64
-	Revision int64
-	Term     uint64
-	Elected  int
-	Crashes  []history.LogLine
-	Exits    []history.Exit
-	Notes    []string
+	Node      history.NodeID
+	Restarts  int
+	Snapshots int // that it received, because it was too far behind the leader
+	DBBytes   int64
+	Revision  int64
+	Term      uint64
+	Elected   int
+	Crashes   []history.LogLine
+	Exits     []history.Exit
+	Notes     []string
 }
 
 // watchLeaders follows what the members say of their leader. There is one when a majority names it, and it answers and
@@ -252,6 +253,7 @@ func members(h *history.History) []Member {
 		for _, e := range h.Evidence {
 			if e.Node == node {
 				m.Restarts += e.Restarts
+				m.Snapshots += e.Received
 				m.Crashes = append(m.Crashes, e.Crashes...)
 				m.Exits = append(m.Exits, e.Exits...)
 				m.Notes = append(m.Notes, e.Notes...)

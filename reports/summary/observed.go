@@ -22,7 +22,7 @@ func (s *Summary) Observed() []Scope {
 	}
 	all := []Scope{
 		{"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
-		{"majority", s.majorityParts()},
+		{"majority", s.majorityParts()}, {"snapshots", s.snapshotParts()},
 		{"data loss", s.lossParts()}, {"prolonged", firstFew(s.prolongedParts())},
 		{"conflicts", s.conflictParts()}, {"expiry", s.expiry}, {"post-load", s.afterLoadParts()},
 		{"retries", s.retries.parts()}, {"space", s.Space.growth()},
@@ -57,6 +57,15 @@ func (s *Summary) exitParts() (parts []string) {
 	for _, x := range exits {
 		x.Words.Message, x.Words.Frames = Clip(x.Words.Message, 200), nil
 		parts = append(parts, fmt.Sprintf("%s at %s with %s (%s)", x.node, s.Moment(x.At), x.Quote(), Clip(x.Status, 60)))
+	}
+	return parts
+}
+
+func (s *Summary) snapshotParts() (parts []string) {
+	for _, m := range s.Cluster {
+		if m.Snapshots > 0 {
+			parts = append(parts, fmt.Sprintf("%s received %d from the leader", m.Node, m.Snapshots))
+		}
 	}
 	return parts
 }

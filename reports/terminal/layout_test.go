@@ -41,7 +41,7 @@ func fault(name string, node history.NodeID, at, length time.Duration) history.F
 }
 
 func passed(h *history.History) *summary.Summary {
-	checks := []checker.Result{{Checker: "linearizable", Verdict: checker.Pass, Porcupine: &verdict.Opinion{Keys: 32, Decided: 32}}}
+	checks := []checker.Result{{Checker: "linearizable", Verdict: checker.Pass, Porcupine: &verdict.Opinion{Keys: 32, Decided: 32}}, {Checker: "durable", Verdict: checker.Pass}}
 	return summary.Summarise(h, checks, summary.Options{
 		Report:    "runs/register-chaos/20261122T061500Z-7f3a/report.html",
 		Reproduce: summary.Reproduce{Command: "whitewater replay 20261122T061500Z-7f3a"},

@@ -139,7 +139,7 @@ func (b *block) mark(v checker.Verdict) string {
 	return b.style.paint("?", yellow)
 }
 
-// checks shows what was judged, unless all of it passed and the first line has Porcupine's opinion. What had nothing to judge is named apart.
+// checks shows what was judged, unless that is what readers expect of a PASS. What had nothing to judge is named apart.
 func (b *block) checks() {
 	var marks []string
 	for _, r := range b.s.Checks {
@@ -150,30 +150,43 @@ func (b *block) checks() {
 		}
 	}
 	skipped := b.s.Skipped()
-	if !b.style.Verbose { // readers only take these for granted
-		skipped = slices.DeleteFunc(skipped, func(name string) bool { return name != "linearizable" && name != "durable" })
+	if !b.style.Verbose {
+		skipped = slices.DeleteFunc(skipped, func(name string) bool { return !slices.Contains(mainChecks, name) })
 	}
 	if len(skipped) > 0 && !result.NeverBegan(b.s) {
 		marks = append(marks, b.mark(checker.Skipped)+" nothing to check: "+b.style.paint(strings.Join(skipped, ", "), dim))
 	}
-	qualified := func(r checker.Result) bool {
-		return r.Verdict == checker.Unknown || r.Verdict == checker.Fail || r.Extent != ""
+	var extents []string
+	for _, r := range b.s.Checks {
+		if r.Extent != "" && !slices.Contains(b.s.Untested(), r.Checker+": "+r.Extent) {
+			extents = append(extents, r.Checker+": "+r.Extent)
+		}
 	}
-	if b.style.Verbose || b.confirmation() == "" || slices.ContainsFunc(b.s.Checks, qualified) {
+	if b.style.Verbose || extents != nil || !b.plainPass() {
 		b.list("checks", "   ", marks)
 	}
 	b.reasons()
-	for _, r := range b.s.Checks {
-		if r.Extent != "" && !slices.Contains(b.s.Untested(), r.Checker+": "+r.Extent) {
-			b.row("", "%s: %s", r.Checker, r.Extent)
-		}
-	}
+	b.rows("", extents...)
 	if opinion := summary.Opinion(b.s); opinion != nil && b.confirmation() == "" {
 		b.row("Porcupine", "%s", escape.Terminal(summary.SayOpinion(opinion)))
 	}
 	if len(b.s.Excused) > 0 {
 		b.row("excused", "%s", summary.Excuses(b.s.Excused))
 	}
+}
+
+// mainChecks are those that readers take for granted.
+var mainChecks = []string{"linearizable", "durable"}
+
+// plainPass reports whether a run passed with the main checks, and without one that is unknown or expected to fail.
+func (b *block) plainPass() bool {
+	passed := 0
+	for _, r := range b.s.Checks {
+		if r.Verdict == checker.Pass && slices.Contains(mainChecks, r.Checker) {
+			passed++
+		}
+	}
+	return b.s.Exit == summary.ExitPass && checker.Overall(b.s.Checks) == checker.Pass && passed == len(mainChecks)
 }
 
 // reasons says why checks are unknown, where the headline doesn't, and names further violations. Checks with the same reason share a line.

@@ -24,6 +24,9 @@ func (b *builder) faults() Table {
 	for _, f := range b.Worst(b.limit(briefFaults, summary.FaultsShown)) {
 		t.Rows = append(t.Rows, b.faultRow(f)[:len(t.Columns)])
 	}
+	if i := slices.IndexFunc(b.Faults, hadNoEffect); i >= 0 && !b.full && evidence(b.Faults[i]) != "" {
+		t.Notes = append(t.Notes, b.Faults[i].Name+": "+evidence(b.Faults[i]))
+	}
 	t.explain("≥", "it wasn't seen to end")
 	t.explain("≤", "no write was sent for a part of that time")
 	if omitted := len(b.Faults) - len(t.Rows); omitted > 0 {
@@ -39,7 +42,7 @@ func (b *builder) faultRow(f summary.Fault) []Cell {
 	variant := summary.Clip(f.Shape, 40)
 	f.Shape = ""
 	name, errors, recovery, back := Cell{Text: b.Describe(f.Fault)}, claims.NoFigure, showRecovery(f), summary.ShowRecovery(f.Back)
-	if !f.TookEffect && !f.Unverified {
+	if hadNoEffect(f) {
 		name, recovery = Cell{Text: name.Text + ": no effect", Alarm: true}, claims.NoFigure
 	}
 	if f.Sent > 0 {
@@ -49,11 +52,16 @@ func (b *builder) faultRow(f summary.Fault) []Cell {
 		back = "never fell"
 	}
 	catchUp, _, _ := strings.Cut(summary.ShowCatchUp(f), " (") // without the member's name
-	evidence := summary.Clip(strings.Trim(strings.Join(f.Evidence, "; ")+"; "+f.Error, "; "), 300)
 	return slices.Concat(
 		[]Cell{name}, cells(b.Moment(f.Begin()), claims.ShowDuration(f.Over()-f.Begin()), errors),
-		cells(recovery, summary.ShowFailover(f), catchUp, claims.ShowDuration(f.LeaderGap)), cells(variant, back, evidence),
+		cells(recovery, summary.ShowFailover(f), catchUp, claims.ShowDuration(f.LeaderGap)), cells(variant, back, evidence(f)),
 	)
+}
+
+func hadNoEffect(f summary.Fault) bool { return !f.TookEffect && !f.Unverified }
+
+func evidence(f summary.Fault) string {
+	return summary.Clip(strings.Trim(strings.Join(f.Evidence, "; ")+"; "+f.Error, "; "), 300)
 }
 
 // showRecovery marks a time as an upper bound if the store may have been back notably earlier, while all clients were waiting.
