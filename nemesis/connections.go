@@ -94,13 +94,15 @@ var bandwidth = Fault{
 		limit(aRate.in(hit.Shape, 0))
 		return func(context.Context) error { limit(0); return nil }, nil
 	},
-	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) { return waitingBytes(c, hit) },
+	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
+		return waitingBytes(c.Network, linksOf(hit))
+	},
 }
 
-// waitingBytes describes the first link between the targets and the other members in which bytes wait, if there is one.
-func waitingBytes(c *cluster.Cluster, hit Hit) (string, bool) {
-	for _, l := range linksOf(hit) {
-		if held := c.Network.Traffic(l.from, l.to).Held; held > 0 {
+// waitingBytes describes the first of some links in which bytes wait, if there is one.
+func waitingBytes(network cluster.Network, links []link) (string, bool) {
+	for _, l := range links {
+		if held := network.Traffic(l.from, l.to).Held; held > 0 {
 			return fmt.Sprintf("%d bytes are buffered in the proxy from %s to %s", held, l.from, l.to), true
 		}
 	}
@@ -126,7 +128,7 @@ var slowReaders = Fault{
 		return func(context.Context) error { limit(0); return nil }, nil
 	},
 	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
-		held := c.Network.Traffic(hit.Nodes[0], history.Clients).Held
-		return fmt.Sprintf("%d bytes are buffered in the proxies from %s to clients", held, hit.Nodes[0]), held > 0
+		hit.Shape = "replies"
+		return waitingBytes(c.Network, edges(hit))
 	},
 }

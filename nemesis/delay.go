@@ -49,8 +49,9 @@ var delay = Fault{
 			return fmt.Sprintf("%d bytes were delayed by the proxies", bytes), bytes > 0
 		}
 		least := 2 * aDelay.in(hit.Shape, units.Span{}).Min // with the lowest jitter in both directions
-		waiting, full := waitingBytes(c, hit)
-		if hit.listed && 2*len(hit.Nodes) > len(c.Nodes) && len(hit.Others) > 0 { // the targets can serve reads without a delayed link
+		waiting, full := waitingBytes(c.Network, linksOf(hit))
+		ownQuorum := hit.listed && 2*len(hit.Nodes) > len(c.Nodes) && len(hit.Others) > 0
+		if ownQuorum || hit.beganDown { // reads need no delayed link, or are slow anyway because the target has just come back
 			return waiting, full
 		}
 		took, err := fastestRead(ctx, c, hit.Nodes[0])

@@ -36,7 +36,7 @@ func TestDeadLevers(t *testing.T) {
 		"upgrade":      "not seen: n1 runs 1.50.0, not 1.51.0",
 		"downgrade":    "not seen: n1 runs 1.50.0, not 1.49.0",
 		"replace":      "not seen: n3 had the member ID 7, and now has 7",
-		"slow-readers": "not seen: 0 bytes are buffered in the proxies",
+		"slow-readers": "not seen: no bytes are buffered in the proxies",
 		"lose":         "not seen: 0 messages were lost",
 		"move-leader":  `not seen: n3 reports "n1" as the leader in term 2`,
 		"compact":      "error: inject: n1 is compacted to revision 50, expected 400",

@@ -138,6 +138,8 @@ type Hit struct {
 	prompt bool           // the step's event has just happened, so the fault must not wait for a moment of its own
 	drops  bool           // cut links don't deliver what they have held when they are mended
 	notes  *notes
+	// beganDown says that the fault only affects links, and that a target wasn't running when it began.
+	beganDown bool
 	// addressee gets the request of a storm step; "" = the step has none.
 	addressee history.NodeID
 	// healthy returns how long no other fault has been active; nil = that isn't tracked.

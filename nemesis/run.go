@@ -63,7 +63,7 @@ type Deps struct {
 	Script  Script                                            // what the fault "script" does
 	Ask     Ask                                               // sends a script's requests
 	Execute Execute                                           // runs the commands of steps; nil = not possible
-	// Insist makes every step count, however long that takes. A step waits for its targets to run, strikes even if its event doesn't
+	// Insist makes every step count, however long that takes. A step waits for the processes that it needs, strikes even if its event doesn't
 	// come, lasts until its effect shows, and is repeated after all others if it still had none.
 	Insist bool
 	// Leader returns the member that was last seen to lead, or "", and a channel that is closed when another one is. It must not block.
@@ -373,9 +373,13 @@ func (r *run) hold(ctx context.Context, fault Fault, hit Hit, end time.Duration,
 			}
 		})
 	}
-	last := "its effect was not checked"
+	last, down := "its effect was not checked", hit.beganDown
 	verify := func(limit time.Duration) bool {
-		if fault.Verify == nil {
+		down = down && len(running(r.c, hit.Nodes)) == 0
+		if down { // a link may hold bytes for a member that isn't there to miss them
+			last = "no target was running while the fault lasted"
+		}
+		if down || fault.Verify == nil {
 			return false
 		}
 		verifying, cancel := context.WithTimeout(ctx, limit)
@@ -432,13 +436,16 @@ func (r *run) choose(ctx context.Context, rng *rand.Rand, step Step, f *history.
 			among = r.c.Proxies
 		}
 		up := running(r.c, among)
-		if step.Trapped() && named(step.Target) { // it may be waiting for the member's start
-			up = among
+		eligible := up
+		if step.hitsStopped() {
+			eligible = among
 		}
-		nodes, err := step.Target.Pick(rng, among, leader, up)
+		nodes, err := step.Target.Pick(rng, among, leader, eligible)
 		if err == nil {
 			f.LeaderBefore, f.TermBefore = leader, term
-			return newHit(step, nodes, among, leader, rng), nil
+			hit := newHit(step, nodes, among, leader, rng)
+			hit.beganDown = step.onlyAffectsLinks() && len(others(nodes, up)) > 0
+			return hit, nil
 		}
 		if !errors.Is(err, ErrNoLeader) && !(r.Insist && errors.Is(err, errNotRunning)) {
 			return Hit{}, err

@@ -14,8 +14,8 @@ import (
 )
 
 // Target selects the nodes that a step hits: "leader", "follower", "one", "minority", "majority", "all", "leader,follower", "n2", or "n1,n3"; or
-// proxies between clients and members: "proxy", "proxies", or "p2". It is resolved among the running nodes when the step starts. The harness
-// replaces a site, "site=east", with its members before that.
+// proxies between clients and members: "proxy", "proxies", or "p2". It is resolved among the running nodes when the step starts, but a fault
+// on links also hits stopped nodes by name, or as "all". The harness replaces a site, "site=east", with its members before that.
 type Target string
 
 // Targets lists all targets except names of nodes and proxies.
@@ -84,6 +84,23 @@ func (t Target) check() error {
 		known = append(known, string(target))
 	}
 	return fmt.Errorf("unknown target %q%s; allowed: %s, nodes such as n2, p2, or n1,n3, or site=NAME", t, spelling.Meant(string(t), known), join(Targets))
+}
+
+// hitsStopped reports whether a step can hit nodes that aren't running. A trap may be waiting for its member's start, and links outlive
+// processes. A role or a share of the cluster always means running nodes.
+func (s Step) hitsStopped() bool {
+	if s.Target == "all" || s.Target == allProxies {
+		return s.onlyAffectsLinks()
+	}
+	return named(s.Target) && (s.Trapped() || s.onlyAffectsLinks())
+}
+
+// onlyAffectsLinks reports whether a step's fault needs nothing but the network.
+func (s Step) onlyAffectsLinks() bool {
+	f, _ := Find(s.Fault) // an unknown fault has no levers
+	return len(f.Levers) > 0 && !slices.ContainsFunc(f.Levers, func(l Lever) bool {
+		return !slices.Contains([]Lever{Links, Edges, Messages, Connections, Packets}, l)
+	})
 }
 
 // Pick chooses the nodes. Sizes refer to the whole cluster: the minority of 3 nodes is 1, and of 5 is 2. Only running nodes
