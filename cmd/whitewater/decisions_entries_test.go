@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -92,7 +91,7 @@ func (c *setting) decide(cell cell) {
 func (c *setting) untestedInHunt(faults ...string) map[string]string {
 	r, base := newRunning(), scenarios.Default()
 	r.Simulated, base.Target.Name, base.Target.Nodes, base.Faults.Random = c.simulated, c.target, c.nodes, faults
-	space, _, err := huntspace.Of(c.t.Context(), r.Runner, base, huntspace.Options{Nodes: true, Faults: true, Log: io.Discard})
+	space, _, err := huntspace.Of(c.t.Context(), r.Runner, base, huntspace.Options{Nodes: true, Faults: true})
 	if err != nil {
 		return map[string]string{faults[0]: err.Error()}
 	}

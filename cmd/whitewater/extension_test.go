@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -53,7 +52,7 @@ func TestOneListEntryIsEnough(t *testing.T) {
 
 	base := scenarios.Default()
 	base.Target.Name = c.target
-	space, gaps, err := huntspace.Of(t.Context(), newRunning().Runner, base, huntspace.Options{Log: io.Discard})
+	space, gaps, err := huntspace.Of(t.Context(), newRunning().Runner, base, huntspace.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -81,6 +81,7 @@ func (a *app) testFindings(ctx context.Context, r *running, rep *repeating, suit
 		return usagef("--allow claim would have no effect: a regression test only checks whether the bug reproduces")
 	}
 	suite.Root, suite.AllowUnknown = r.Root, slices.Contains(*r.out.allow, "unknown")
+	_, suite.Width = a.layout(r)
 	var modes []bool // the simulated tests come first, because they are quicker
 	for _, simulated := range []bool{true, false} {
 		if slices.ContainsFunc(suite.Tests, func(t *regression.Test) bool { return t.Simulated == simulated }) {

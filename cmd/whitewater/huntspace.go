@@ -2,12 +2,15 @@ package main
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/huntspace"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -66,9 +69,12 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 		base.Target.FileSystem = name
 	}
 	options := s.options()
-	options.Programs, options.Log = programs, a.unlessSilent(r)
+	options.Programs = programs
 	space, gaps, err := huntspace.Of(ctx, r.Runner, base, options)
 	a.announceUntested(r, gaps)
+	if file := base.Target.Name; err == nil && scenarios.IsTargetFile(file) {
+		fmt.Fprintf(a.unlessSilent(r), "to see what this hunt skips: %s target validate %s\n", followup.Invocation(), escape.Shell(file))
+	}
 	return space, err
 }
 

@@ -88,14 +88,14 @@ func (g Gaps) Groups() (groups []Group) {
 // The names of the gaps' entries in a coverage record.
 const (
 	PossibleEntry = "possible"
-	loadEntry     = "load"
+	LoadEntry     = "load"
 )
 
 // Entries returns the gaps as a part of a coverage record, with an entry for each group.
 func (g Gaps) Entries() (entries []history.Coverage) {
 	for _, group := range g.Groups() {
 		names := strings.Join(group.Subjects, ", ")
-		entry := history.Coverage{Name: loadEntry, Needed: 1, Optional: true, Gap: group.Error()}
+		entry := history.Coverage{Name: LoadEntry, Needed: 1, Optional: true, Gap: group.Error()}
 		switch group.Role {
 		case Operation:
 			entry.Gap += ": " + names

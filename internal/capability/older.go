@@ -17,8 +17,8 @@ func WithLines(entries []history.Coverage, lines []string) []history.Coverage {
 		}
 		names, reason, _ := strings.Cut(line, ": ")
 		entry := history.Coverage{Fault: names, Name: PossibleEntry, Needed: 1, Optional: true, Gap: reason}
-		if names == loadEntry {
-			entry.Fault, entry.Name = "", loadEntry
+		if names == LoadEntry {
+			entry.Fault, entry.Name = "", LoadEntry
 		}
 		all = append(all, entry)
 	}

@@ -2,7 +2,6 @@ package html
 
 import (
 	"io"
-	"slices"
 	"strconv"
 	"time"
 
@@ -59,6 +58,7 @@ type Hunt struct {
 	Seed                       uint64
 	Tested                     time.Duration
 	Runs, Situations, Findings int
+	Verdict, Reason            string     // of its last call; "" = not known
 	Notes                      [][]string // about its search, with a label and a sentence each
 	Untested                   []string   // what its machine couldn't test, with the reasons
 }
@@ -68,9 +68,9 @@ type findingsPage struct {
 	Rows     []findingRow
 	Accepted []Accepted
 	Hunts    []Hunt
+	Last     Hunt   // the newest
 	Counts   []fact // by status
 	Tone     string
-	Untested []string // by any of the hunts
 }
 
 type findingRow struct {
@@ -83,13 +83,12 @@ type findingRow struct {
 // WriteFindings writes the page of findings that is kept in a folder: from there it leads to their files.
 func WriteFindings(w io.Writer, all Findings, folder string) error {
 	page := findingsPage{Accepted: all.Accepted, Hunts: all.Hunts, Tone: "good"}
-	for _, h := range all.Hunts {
-		for _, gap := range h.Untested {
-			page.Untested = append(page.Untested, gap+" ("+h.Target+")")
-		}
+	if n := len(all.Hunts); n > 0 {
+		page.Last = all.Hunts[n-1]
 	}
-	slices.Sort(page.Untested)
-	page.Untested = slices.Compact(page.Untested)
+	if page.Last.Verdict != "" && page.Last.Verdict != "pass" { // it may have failed without a finding
+		page.Tone = "open"
+	}
 	counts := map[string]int{}
 	for i, f := range all.Findings {
 		row := findingRow{Finding: f, Number: i + 1, Result: "fail", Cause: newCauseView(f.Cause)}

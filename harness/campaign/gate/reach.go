@@ -9,7 +9,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
-	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -200,9 +199,6 @@ func (r *Report) Missed() (all []Range) {
 	return all
 }
 
-// shownHunks is how many hunks a result lists. Its JSON has all.
-const shownHunks = 12
-
 // Rows returns a label and a sentence for each thing that the report says. The hunks that ran least come first.
 func (r *Report) Rows() [][]string {
 	text := fmt.Sprintf("%d of %s ran", r.Ran, verdict.Count(r.Lines, "changed line"))
@@ -213,26 +209,19 @@ func (r *Report) Rows() [][]string {
 	}
 	rows := [][]string{{"change", text}}
 	if missed := r.Missed(); len(missed) > 0 {
-		var names []string
-		for _, lines := range missed {
-			names = append(names, lines.String())
-		}
-		rows = append(rows, []string{"never ran", somePlaces(names)})
+		rows = append(rows, []string{"never ran", places(missed)})
 	}
 	if len(r.Unbuilt) > 0 {
-		rows = append(rows, []string{"not built", somePlaces(r.Unbuilt)})
+		rows = append(rows, []string{"not built", strings.Join(r.Unbuilt, ", ")})
 	}
 	ran := slices.DeleteFunc(slices.Clone(r.Hunks), func(t Tested) bool { return t.Runs == 0 })
 	slices.SortStableFunc(ran, func(a, b Tested) int { return a.Runs - b.Runs })
-	for _, t := range ran[:min(len(ran), shownHunks)] {
+	for _, t := range ran {
 		faults := "without faults"
 		if len(t.Faults) > 0 {
 			faults = "with " + strings.Join(t.Faults, ", ")
 		}
 		rows = append(rows, []string{"ran", fmt.Sprintf("%s in %s, %s", t.Range, verdict.Count(t.Runs, "run"), faults)})
-	}
-	if len(ran) > shownHunks {
-		rows = append(rows, []string{"ran", fmt.Sprintf("%d more hunks, in at least as many runs", len(ran)-shownHunks)})
 	}
 	for _, f := range r.Fixed {
 		rows = append(rows, []string{"fixed", fmt.Sprintf("the accepted finding %q: %s", f.Title, f.Evidence())})
@@ -240,6 +229,11 @@ func (r *Report) Rows() [][]string {
 	return rows
 }
 
-func somePlaces(names []string) string {
-	return strings.Join(spelling.FirstFew(names, shownHunks, "and %d more places"), ", ")
+// places lists some ranges, and doesn't repeat the name of a file: "store.go:4, 10-12, http.go:7".
+func places(all []Range) string {
+	names, file := make([]string, len(all)), ""
+	for i, lines := range all {
+		names[i], file = strings.TrimPrefix(lines.String(), file+":"), lines.File
+	}
+	return strings.Join(names, ", ")
 }

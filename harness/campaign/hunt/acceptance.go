@@ -1,14 +1,12 @@
 package hunt
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
@@ -70,25 +68,27 @@ func (h *Hunt) acceptLate(f *Finding, before *study.Case) (news []string) {
 	return []string{fmt.Sprintf("finding %d is accepted: %s", f.Number, e.Title)}
 }
 
-// acceptedNotes returns a row for each accepted finding. A link that wouldn't fit on a line is left to the report.
-func (s *State) acceptedNotes(verbose bool) (rows [][]string) {
+// acceptances lists the entries that have covered a finding or a changed answer.
+func (s *State) acceptances() topic {
 	var all []Acceptance
-	runs := map[Acceptance]int{}
+	seen := map[Acceptance][]string{}
+	add := func(a *Acceptance, how string) { all, seen[*a] = distinct.Append(all, *a), append(seen[*a], how) }
 	for _, f := range s.Findings {
-		if a := f.Accepted; a != nil && f.dismissed() {
-			all = distinct.Append(all, *a)
-			runs[*a] += f.Runs
+		if f.Accepted != nil && f.dismissed() {
+			add(f.Accepted, f.seen())
 		}
 	}
+	for _, a := range s.Programs.Changed {
+		if a.Accepted != nil {
+			add(a.Accepted, a.Title)
+		}
+	}
+	t := topic{label: "accepted", noun: "finding"}
 	for _, a := range all {
-		const longestLink = 66
-		why := cmp.Or(a.Link, a.Reason)
-		if len(why) > longestLink && !verbose {
-			why = a.Reason
-		}
-		rows = append(rows, []string{"accepted", fmt.Sprintf("%s, in %s: %s", a.Title, verdict.Count(runs[a], "run"), strings.Join(strings.Fields(why), " "))})
+		why := strings.Join(strings.Fields(a.Reason+" "+a.Link), " ")
+		t.add(a.Title, fmt.Sprintf("%s: %s; seen as %s", a.Title, why, strings.Join(seen[a], "; as ")))
 	}
-	return rows
+	return t
 }
 
 func (s Store) acceptPath(h *State) string { return filepath.Join(s.folder(h), acceptFile) }

@@ -25,8 +25,8 @@ func TestAStormCountsAsAFault(t *testing.T) {
 	for _, withFault := range []counts{nil, {"storm": 1}} {
 		h := &Hunt{state: &State{Runs: 1, Passed: 1, WithFault: withFault}}
 		h.opts.Space = &Space{Base: scenarios.Default(), Faults: []nemesis.Fault{{Name: "kill"}}}
-		if gaps := untested(h.coverage()); (len(gaps) > 0) != (withFault == nil) {
-			t.Errorf("after the faults %v, the gaps are %q", withFault, gaps)
+		if gaps := gapsOf(h.coverage()); (len(gaps) > 0) != (withFault == nil) {
+			t.Errorf("after the faults %v, the gaps are %v", withFault, gaps)
 		}
 	}
 }
@@ -46,8 +46,8 @@ func TestAnUntraceableRunKeepsAHuntFromPassing(t *testing.T) {
 		if err := h.recordUndecided(r); err != nil {
 			t.Fatal(err)
 		}
-		if doubt := h.doubt(); (doubt != "") != blocks {
-			t.Errorf("after %q, the doubt is %q", reason, doubt)
+		if gaps := h.blockingGaps(); (len(gaps) > 0) != blocks {
+			t.Errorf("after %q, the blocking gaps are %v", reason, gaps)
 		}
 	}
 }

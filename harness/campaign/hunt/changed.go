@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/answers"
@@ -15,8 +14,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
-	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
@@ -116,66 +113,6 @@ func programRows(c *study.Case) (rows [][]string) {
 	return rows
 }
 
-// acceptedAnswerNotes has a row for each entry that has covered a changed answer.
-func (s *State) acceptedAnswerNotes() (rows [][]string) {
-	for _, a := range s.Programs.Changed {
-		if e := a.Accepted; e != nil {
-			row := []string{"accepted", e.Title + ": " + strings.Join(strings.Fields(e.Reason), " ")}
-			if !slices.ContainsFunc(rows, func(other []string) bool { return other[1] == row[1] }) {
-				rows = append(rows, row)
-			}
-		}
-	}
-	return rows
-}
-
 func (a *changedAnswer) proposal(store string) *accepted.Entry {
 	return &accepted.Entry{Title: a.Title, Store: store, Symptoms: []string{accepted.NameOf(&a.Symptom)}, Says: a.Says}
-}
-
-// reviewChanged returns the changed answers in Markdown.
-func (h *Hunt) reviewChanged() string {
-	var b strings.Builder
-	for _, a := range h.state.changed() {
-		fmt.Fprintf(&b, "\n**%s**\n\n```\n", escape.Markdown(a.Title))
-		for _, row := range h.changedFacts(a) {
-			label := strings.TrimSpace(row[0])
-			if strings.ContainsFunc(label, func(r rune) bool { return r < 'a' || r > 'z' }) {
-				label = ""
-			}
-			fmt.Fprintf(&b, "%-8s %s\n", label, escape.Fenced(row[1]))
-		}
-		b.WriteString("```\n")
-	}
-	return b.String()
-}
-
-func (h *Hunt) changedRemarks() (all []ci.Remark) {
-	for _, a := range h.state.changed() {
-		remark := ci.Remark{Error: h.opts.SameAnswers, Title: a.Title, Text: a.First}
-		if a.Place == nil || len(a.Place.Hunks) == 0 {
-			all = append(all, remark)
-			continue
-		}
-		for _, hunk := range a.Place.Hunks {
-			remark.File, remark.Line, remark.Last = hunk.File, hunk.Line, hunk.Last
-			all = append(all, remark)
-		}
-	}
-	return all
-}
-
-// changedChecks returns a result for each changed answer, for reports that are made for runs.
-func (h *Hunt) changedChecks() (all []checker.Result) {
-	for _, a := range h.state.changed() {
-		c := checker.Result{Checker: a.Title, Verdict: checker.Skipped, Why: a.First}
-		if h.opts.SameAnswers {
-			c.Verdict = checker.Fail
-		}
-		for _, row := range h.changedFacts(a) {
-			c.Details = append(c.Details, row[1])
-		}
-		all = append(all, c)
-	}
-	return all
 }

@@ -110,14 +110,14 @@ func (h *Hunt) ownCoverage() []history.Coverage {
 	return append(all, s.overrunCoverage()...)
 }
 
-// doubt says why the hunt can't pass, even without a violation; "" = it can.
-func (h *Hunt) doubt() string {
-	for _, c := range h.coverage() {
-		if c.Blocks() {
-			return c.Gap
-		}
-	}
-	return ""
+// isAboutRuns reports whether a gap is due to runs without a verdict.
+func isAboutRuns(gap history.Coverage) bool {
+	return gap.Name == "passed-runs" || gap.Name == "decided-runs" || gap.Name == "traceable-runs"
+}
+
+// blockingGaps returns the entries that keep the hunt from passing, even without a violation.
+func (h *Hunt) blockingGaps() []history.Coverage {
+	return slices.DeleteFunc(h.coverage(), func(c history.Coverage) bool { return !c.Blocks() })
 }
 
 // gapsOf returns the gaps of a record as optional ones, except those that are about the hunt's own verdict.
@@ -130,6 +130,3 @@ func gapsOf(record []history.Coverage) (gaps []history.Coverage) {
 	}
 	return gaps
 }
-
-// untested returns those gaps as text.
-func untested(record []history.Coverage) []string { return capability.Lines(gapsOf(record)) }

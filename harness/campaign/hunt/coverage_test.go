@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -31,8 +32,16 @@ func TestCoverageOfRuns(t *testing.T) {
 		for _, entry := range c.runs {
 			h.state.countCoverage([]history.Coverage{entry, entry})
 		}
-		if got := slices.Contains(untested(h.coverage()), c.runs[0].Subject()+": no writes"); h.doubt() != c.doubt || got != c.untested {
-			t.Errorf("%s: the doubt is %q, and the record %+v", name, h.doubt(), h.coverage())
+		if got := slices.Contains(capability.Lines(gapsOf(h.coverage())), c.runs[0].Subject()+": no writes"); firstObstacle(h) != c.doubt || got != c.untested {
+			t.Errorf("%s: the doubt is %q, and the record %+v", name, firstObstacle(h), h.coverage())
 		}
 	}
+}
+
+// firstObstacle returns why a hunt can't pass, or "".
+func firstObstacle(h *Hunt) string {
+	if gaps := h.blockingGaps(); len(gaps) > 0 {
+		return gaps[0].Gap
+	}
+	return ""
 }

@@ -2,14 +2,10 @@ package hunt
 
 import (
 	"bufio"
-	"fmt"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/history/traffic"
@@ -76,13 +72,4 @@ func commonestError(path string) (message string, lines int) {
 		}
 	}
 	return message, lines
-}
-
-func (s *State) floodNotes() (rows [][]string) {
-	for _, message := range slices.Sorted(maps.Keys(s.Floods)) {
-		f := s.Floods[message]
-		rows = append(rows, []string{"worth a look",
-			fmt.Sprintf("a member kept logging one error in %s, such as %d times in %s: %s", verdict.Count(f.Runs, "run"), f.Lines, f.Run, message)})
-	}
-	return rows
 }

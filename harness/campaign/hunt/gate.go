@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -219,16 +218,4 @@ func (h *Hunt) share(part float64, longest time.Duration) func() time.Duration {
 func (h *Hunt) inTime(part float64) func() bool {
 	left := h.share(part, 0)
 	return func() bool { return left == nil || left() > 0 }
-}
-
-// blameNews says what a finding's last run has added to its blame.
-func blameNews(f *Finding, was gate.Blame) (news []string) {
-	b := f.Blame
-	if b.Guilty() && !was.Guilty() || b.Finished && !b.Guilty() && f.Accepted == nil {
-		news = append(news, fmt.Sprintf("finding %d is %s: %s", f.Number, b.Verdict, b.Evidence()))
-	}
-	if p := b.Place; p != nil && p != was.Place && p.Unknown == "" && (len(p.Hunks) == 0 || len(p.Hunks) == 1 && !p.Dependencies) {
-		news = append(news, fmt.Sprintf("finding %d comes from %s", f.Number, p))
-	}
-	return news
 }

@@ -6,11 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
-
-// shownGoals is how many goals a result names. Its JSON has all.
-const shownGoals = 20
 
 // countGoals adds what a run says about the goals among the server's own assertions.
 func (s *State) countGoals(r campaign.Result) {
@@ -32,7 +28,7 @@ func (s *State) goalNotes() [][]string {
 	missed := verdict.MissedGoals(s.Goals)
 	text := fmt.Sprintf("%d of %d reachability assertions were reached", len(s.Goals)-len(missed), len(s.Goals))
 	if len(missed) > 0 {
-		text += "; the others: " + strings.Join(spelling.FirstFew(missed, shownGoals, "and %d more"), ", ")
+		text += "; the others: " + strings.Join(missed, ", ")
 	}
 	return [][]string{{"assertions", text}}
 }

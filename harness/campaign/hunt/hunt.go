@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
@@ -118,7 +119,7 @@ func Open(opts Options) (_ *Hunt, err error) {
 	if state.Build != opts.Build {
 		state.Build = ""
 	}
-	state.Untested = capability.Lines(skipped(opts.Space))
+	state.Untested, state.Verdict, state.Reason = capability.Lines(skipped(opts.Space)), "", ""
 	h := &Hunt{opts: opts, state: state, lock: lock, running: map[*scenarios.Scenario]*Finding{}}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err
@@ -407,6 +408,7 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	}
 	err := h.saveSearch()
 	h.state.Notes, h.state.Coverage = h.details(), h.coverage()
+	h.state.Verdict, h.state.Reason = strings.ToLower(h.word(h.exit())), h.answer(h.exit())
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
 	return o, nil

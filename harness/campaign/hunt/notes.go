@@ -7,105 +7,127 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
+	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
-	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// This file has the rows of a result that aren't about one finding. Each has a label and a sentence.
+// This file has the rows of a result that follow its causes. Each has a label and a sentence.
 
-// notes returns what a reader needs to know what the verdict is worth.
-func (h *Hunt) notes() (rows [][]string) {
-	s := h.state
-	if s.Change != nil {
-		rows = append(rows, []string{"hunt", fmt.Sprintf("seed %d, %s", s.Seed, s.progress())})
-		rows = append(rows, slices.DeleteFunc(s.Change.Rows(), labeled("ran"))...)
-		for _, f := range s.Findings {
-			if f.Blame.Passes() && f.Accepted == nil {
-				rows = append(rows, f.cleared())
-			}
+// notes returns what a reader needs to know what the verdict is worth. Unless they are wanted in full, each topic takes one line.
+func (h *Hunt) notes(full bool) (rows [][]string) {
+	if change := h.state.Change; change != nil {
+		rows = slices.DeleteFunc(change.Rows(), func(row []string) bool { return row[0] == "ran" && !full })
+	}
+	missing, untested, untried := h.gaps()
+	rows = slices.Concat(rows, missing.rows(), h.programNotes())
+	topics := append(h.state.bystanders(), untested)
+	if !full { // the notes of the search have that list
+		topics = append(topics, untried)
+	}
+	for _, t := range topics {
+		if full {
+			rows = append(rows, t.rows()...)
+		} else if len(t.items) > 0 {
+			rows = append(rows, t.line(h.opts.Width))
 		}
-	}
-	suspicious := slices.DeleteFunc(s.undecided(), labeled("no verdict"))
-	rows = slices.Concat(rows, h.programNotes(), s.acceptedNotes(h.opts.Verbose), s.acceptedAnswerNotes())
-	rows = slices.Concat(rows, s.floodNotes(), suspicious)
-	undecided := 0
-	for _, u := range s.Undecided {
-		undecided += u.Runs
-	}
-	if undecided > 0 && !h.opts.Verbose {
-		rows = append(rows, []string{"no verdict", fmt.Sprintf("%d of %s; the report has the reasons", undecided, verdict.Count(s.Runs, "run"))})
-	}
-	if h.inOvertime() && (h.declined || h.opts.Left() == 0) && len(s.unaccounted()) > 0 {
-		rows = append(rows, []string{"extra time", fmt.Sprintf("%v beyond the budget weren't enough for the comparisons", h.opts.Overtime)})
-	}
-	for _, gap := range untested(h.coverage()) {
-		rows = append(rows, []string{"untested", gap})
-	}
-	if untried := h.untried(); len(untried) > 0 && !s.violated() && !h.opts.Verbose { // the verbose notes have more
-		rows = append(rows, []string{"not tried", strings.Join(untried, ", ")})
-	}
-	for _, warning := range h.opts.Warnings {
-		rows = append(rows, []string{"warning", warning})
 	}
 	return rows
 }
 
-// untried returns the faults that haven't taken effect in any run, and the workloads that no run has had.
-func (h *Hunt) untried() []string {
-	return slices.DeleteFunc(h.search.Unreached(), generate.IsEvent)
-}
-
-// details returns what the hunt has to say about its own search.
+// details returns the notes for the report: all in full, and what the hunt has to say about its own search.
 func (h *Hunt) details() (rows [][]string) {
 	s := h.state
-	if s.Change != nil {
-		rows = slices.DeleteFunc(s.Change.Rows(), func(row []string) bool { return row[0] != "ran" })
-	}
-	for _, f := range s.outcomes() {
-		if f.Blame.Passes() && (f.Number == 0 || f.Accepted != nil) {
-			rows = append(rows, f.cleared())
-		}
-	}
 	for _, a := range s.changed() {
-		rows = append(rows, []string{"changed", strings.TrimPrefix(a.First, "unexpected: ")})
+		rows = slices.Concat(rows, [][]string{{"changed", strings.TrimPrefix(a.First, "unexpected: ")}}, h.changedFacts(a))
 	}
-	rows = slices.Concat(rows, slices.DeleteFunc(s.undecided(), labeled("worth a look")), h.budgetNotes())
+	rows = append(rows, h.notes(true)...)
 	if len(s.Excused) > 0 {
 		rows = append(rows, []string{"excused", summary.Excuses(s.Excused)})
 	}
-	return append(rows, h.searchNotes()...)
+	return slices.Concat(rows, h.budgetNotes(), h.searchNotes())
 }
 
-func labeled(label string) func([]string) bool {
-	return func(row []string) bool { return row[0] == label }
+// topic is a list that a result only counts, and that the report has in full.
+type topic struct {
+	label, noun string
+	items       []item
 }
 
-// cleared says why an outcome lets the change pass.
-func (f *Finding) cleared() []string {
-	label := "old"
-	if f.Blame.Verdict != blame.Old {
-		label = "rare"
-	}
-	return []string{label, fmt.Sprintf("%s, in %s: %s", f.Title, verdict.Count(f.Runs, "run"), f.Blame.Evidence())}
+// item is an entry of a topic. It may stand for several of what the topic counts.
+type item struct {
+	name, text string
+	count      int
 }
 
-// nextSteps says what a reader can do now.
-func (h *Hunt) nextSteps() (rows [][]string) {
-	s := h.state
-	if s.violated() && s.Change == nil {
-		rows = append(rows, []string{"to accept", "copy a finding's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
-	}
-	if len(s.changed()) > 0 {
-		rows = append(rows, []string{"to accept", "copy the changed response's entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
-	}
-	unfinished := slices.ContainsFunc(s.open(), func(f *Finding) bool { return f.unfinished(s.Simulated) })
-	unknown := h.exit() == reports.ExitUnknown
-	if s.Interrupted || unfinished || len(s.Overruns) > 0 || unknown && s.Change != nil {
-		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
-	}
-	if unknown && s.Change != nil && s.Change.Untested() && len(s.open()) == 0 {
-		rows = append(rows, []string{"to pass", "add --allow unknown, if no run can reach these lines"})
+func (t *topic) add(name, text string) { t.items = append(t.items, item{name, text, 1}) }
+
+func (t topic) rows() (rows [][]string) {
+	for _, item := range t.items {
+		rows = append(rows, []string{t.label, item.text})
 	}
 	return rows
+}
+
+// line returns the topic's count, and as many of its names as fit on one line.
+func (t topic) line(width int) []string {
+	const labelColumns, narrowest = len("worth a look  "), 80
+	total, names := 0, []string(nil)
+	for _, item := range t.items {
+		total, names = total+item.count, append(names, item.name)
+	}
+	text := verdict.Count(total, t.noun) + ": " + strings.Join(names, ", ")
+	return []string{t.label, summary.Clip(text, max(width, narrowest)-labelColumns)}
+}
+
+// bystanders returns the bad outcomes that aren't violations, those that may be new bugs first.
+func (s *State) bystanders() []topic {
+	leads, known := topic{label: "undecided", noun: "lead"}, topic{label: "known", noun: "bug"}
+	old, rare := topic{label: "old", noun: "problem"}, topic{label: "rare", noun: "problem"}
+	for _, f := range s.outcomes() {
+		switch b := f.Blame; {
+		case b.Guilty(), f.Accepted != nil && f.dismissed():
+		case b == nil && f.SetAside:
+			known.add(f.Title, f.seen()+": "+f.known())
+		case b == nil:
+		case !b.Passes():
+			leads.add(f.Title, f.seen())
+		case b.Verdict == blame.Old:
+			old.add(f.Title, f.seen())
+		default:
+			rare.add(f.Title, f.seen())
+		}
+	}
+	return []topic{leads, s.suspicious(), old, rare, known, s.acceptances(), s.withoutVerdict()}
+}
+
+// seen names a finding, and says how often it has occurred, in the search and in a comparison.
+func (f *Finding) seen() string {
+	text := fmt.Sprintf("%s, in %s", f.Title, verdict.Count(f.Runs, "run"))
+	if f.Blame != nil {
+		text += ": " + f.Blame.Evidence()
+	}
+	return text
+}
+
+// gaps returns what the hunt was asked for and hasn't tested, what else it couldn't test, and what it didn't get to.
+func (h *Hunt) gaps() (missing, untested, untried topic) {
+	missing, untested, untried = topic{label: "missing"}, topic{label: "untested", noun: "gap"}, topic{label: "not tried", noun: "feature"}
+	requested := append([]string{"faults", "finished-runs", "cluster-size"}, h.opts.Space.Requested...) // every hunt is asked for these
+	gaps := gapsOf(h.coverage())
+	for i, line := range capability.Lines(gaps) {
+		if subject := gaps[i].Subject(); inCommon(strings.Split(subject, ", "), requested) > 0 {
+			missing.add(subject, line)
+		} else {
+			untested.add(subject, line)
+		}
+	}
+	for _, name := range slices.DeleteFunc(h.search.Unreached(), generate.IsEvent) {
+		if slices.Contains(requested, name) {
+			missing.add(name, name+": the hunt ended before it was tested")
+		} else {
+			untried.add(name, name)
+		}
+	}
+	return missing, untested, untried
 }

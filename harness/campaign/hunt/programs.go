@@ -213,11 +213,10 @@ func (h *Hunt) confirm(c *comparison, sides *answers.Sides, s *scenarios.Scenari
 
 // varyingNotes says which answers have differed by chance. They cost time, and may hide a later difference.
 func (p *programState) varyingNotes() [][]string {
-	const most = 8
 	kinds := slices.Sorted(maps.Keys(p.Varying))
 	slices.SortStableFunc(kinds, func(a, b string) int { return p.Varying[b] - p.Varying[a] })
 	var rows [][]string
-	for _, kind := range kinds[:min(len(kinds), most)] {
+	for _, kind := range kinds {
 		rows = append(rows, []string{"by chance", fmt.Sprintf("%s, in %s", summary.Clip(kind, 200), verdict.Count(p.Varying[kind], "program"))})
 	}
 	return rows
@@ -269,13 +268,12 @@ func (h *Hunt) programNotes() [][]string {
 	if p.Runs == 0 {
 		return nil
 	}
-	parts := []string{fmt.Sprintf("%d ran, with %s in total", p.Runs, verdict.Count(p.Steps, "step"))}
+	text := fmt.Sprintf("%d ran, with %s; %d compared with a control run", p.Runs, verdict.Count(p.Steps, "step"), p.WithTwin)
 	if h.state.Change != nil {
-		parts = append(parts, fmt.Sprintf("%d compared with the base", p.WithBase))
+		text += fmt.Sprintf(", %d with the base", p.WithBase)
 	}
-	parts = append(parts, fmt.Sprintf("%d compared with a control run", p.WithTwin))
 	if p.Open > 0 {
-		parts = append(parts, "no time was left to confirm "+verdict.Count(p.Open, "difference"))
+		text += "; no time was left to confirm " + verdict.Count(p.Open, "difference")
 	}
-	return [][]string{{"programs", strings.Join(parts, "; ")}}
+	return [][]string{{"programs", text}}
 }

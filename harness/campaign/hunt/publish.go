@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/html"
 	"github.com/whitewater-kv/whitewater/reports/story"
@@ -64,7 +65,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 	for _, h := range hunts {
 		page.Hunts = append(page.Hunts, html.Hunt{
 			Target: h.tested(), Began: h.Began, Seed: h.Seed, Runs: h.Runs, Tested: seconds(h.Tested), Situations: len(h.Situations), Findings: len(h.open()),
-			Notes: h.Notes, Untested: union(h.Untested, untested(h.Coverage)),
+			Verdict: h.Verdict, Reason: h.Reason, Notes: h.Notes, Untested: union(h.Untested, capability.Lines(gapsOf(h.Coverage))),
 		})
 	}
 	return html.WriteFindings(w, page, folder)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -13,8 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/outline"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -65,7 +64,6 @@ func seconds(s float64) time.Duration { return time.Duration(s) * time.Second }
 // document is a hunt for programs.
 type document struct {
 	*State
-	Verdict   string   `json:"verdict"`
 	ExitCode  int      `json:"exit_code"`
 	Unreached []string `json:"never_reached"`
 	Code      *Code    `json:"code,omitempty"`
@@ -81,12 +79,12 @@ func (h *Hunt) Report() string { return h.opts.Store.Page() }
 
 func (h *Hunt) outcome() campaign.Outcome {
 	s, exit := h.state, h.exit()
-	doc := document{s, strings.ToLower(h.word(exit)), exit, h.search.Unreached(), h.code, h.opts.Warnings, h.opts.Store.Page()}
-	markdown := h.markdown
-	if s.Change != nil {
-		markdown = h.review
+	result, details := h.outline(exit), outline.List(s.Notes)
+	return campaign.Outcome{
+		Exit: exit, Text: "\n" + result.Text(h.opts.Width),
+		Markdown: result.Markdown(campaign.Mark(exit)) + "\n<details><summary>All notes in full</summary>\n\n" + details + "\n</details>\n",
+		Document: document{s, exit, h.search.Unreached(), h.code, h.opts.Warnings, h.Report()},
 	}
-	return campaign.Outcome{Exit: exit, Text: h.text(doc), Markdown: markdown(doc), Document: doc}
 }
 
 func (f *Finding) known() string {
@@ -125,34 +123,6 @@ func (s Store) runFile(h *State, f *Finding) string {
 	return command
 }
 
-// findingsInMarkdown limits a table, which must fit into the summary of a CI step.
-const findingsInMarkdown = 100
-
-func (h *Hunt) markdown(doc document) string {
-	var b strings.Builder
-	s := h.state
-	fmt.Fprintf(&b, "### %s hunt in %s, seed %d\n\n%s\n", campaign.Mark(doc.ExitCode), escape.Markdown(s.tested()), s.Seed, s.progress())
-	open := s.open()
-	if len(open) > 0 {
-		b.WriteString("\n| finding | first | takes | runs | known | repeat |\n|---|---|---|--:|---|---|\n")
-	}
-	for _, f := range open[:min(len(open), findingsInMarkdown)] {
-		bug := ""
-		if f.Known != nil {
-			bug = f.Known.Bug
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %d | %s | %s |\n", escape.Markdown(f.Title), escape.Markdown(summary.Clip(f.First, 300)),
-			escape.Markdown(f.TakesLine()), f.Runs, escape.Markdown(bug), escape.Code(h.opts.Store.replay(s, f)))
-	}
-	if more := len(open) - findingsInMarkdown; more > 0 {
-		fmt.Fprintf(&b, "\n… and %d more\n", more)
-	}
-	for _, note := range slices.Concat(h.notes(), s.Notes, h.nextSteps()) {
-		fmt.Fprintf(&b, "\n%s: %s\n", note[0], escape.Markdown(note[1]))
-	}
-	return b.String()
-}
-
 // Runs returns the hunt as one run with a check for each finding, for reports that are made for runs.
 func (h *Hunt) Runs() []*summary.Summary {
 	s := h.state
@@ -183,7 +153,16 @@ func (h *Hunt) Runs() []*summary.Summary {
 		}
 		checks = append(checks, c)
 	}
-	checks = append(checks, h.changedChecks()...)
+	for _, a := range s.changed() {
+		c := checker.Result{Checker: a.Title, Verdict: checker.Skipped, Why: a.First}
+		if h.opts.SameAnswers {
+			c.Verdict = checker.Fail
+		}
+		for _, row := range h.changedFacts(a) {
+			c.Details = append(c.Details, row[1])
+		}
+		checks = append(checks, c)
+	}
 	meta := history.Meta{Scenario: scenarioName, Target: cmp.Or(s.Store, s.Target), Version: s.Version, Seed: s.Seed}
 	return []*summary.Summary{reports.Summarise(&history.History{Meta: meta}, checks, reports.Options{Signal: h.signal, Gaps: gapsOf(h.coverage())})}
 }

@@ -106,7 +106,7 @@ func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
 	trials, problem := t.save()
 	f.nameByReleases(t.hunt.Version, trialsOf(&f, trials))
 	if f.Known != nil {
-		o.Text += "  known    " + f.known() + "\n"
+		o.Text += "  known   " + f.known() + "\n"
 	}
 	o.Document, o.Problem = trial, errors.Join(o.Problem, problem)
 	return o, err

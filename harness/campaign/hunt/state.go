@@ -82,7 +82,10 @@ type State struct {
 
 	// Troubles are the other bad outcomes of a hunt that judges a change. Those that keep it from passing become findings.
 	Troubles []*Finding `json:"troubles,omitempty"`
-	// Notes describe the search, with a label and a sentence each.
+	// Verdict and Reason are those of the last call, once it has concluded.
+	Verdict string `json:"verdict,omitempty"`
+	Reason  string `json:"reason,omitempty"`
+	// Notes describe the search and all that its result only counts, with a label and a sentence each.
 	Notes  [][]string   `json:"notes,omitempty"`
 	Change *gate.Report `json:"change,omitempty"` // nil = the hunt doesn't judge one
 

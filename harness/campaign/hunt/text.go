@@ -8,46 +8,59 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
-	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/outline"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// Unless the result is verbose, it only has all facts of the most serious finding, the main ones of the next few, and the
-// titles of the rest.
+// Unless the result is verbose, it only has the facts of the most serious findings, and the titles of the rest.
 const findingsShown, stepsShown = 3, 8
 
-// text returns the result for a terminal: the verdict, what it is worth, the findings, and what to do next.
-func (h *Hunt) text(doc document) string {
-	var b strings.Builder
-	write := func(indent string, rows ...[]string) {
-		b.WriteString(layout.Fields(rows, indent, h.opts.Width, "repeat", "continue"))
-	}
-	b.WriteString("\n")
-	write("", []string{h.word(doc.ExitCode), h.answer(doc.ExitCode)})
-	notes := h.notes()
-	if h.opts.Verbose {
-		notes = append(notes, h.state.Notes...)
-	}
-	write("  ", notes...)
-	item := func(i int, label, title string, facts func() [][]string) {
-		shown := i < findingsShown || h.opts.Verbose
-		if shown || i == findingsShown {
-			b.WriteString("\n")
+// outline returns the result: the verdict, what has caused it, and then the rest.
+func (h *Hunt) outline(exit int) outline.Outline {
+	s, verbose := h.state, h.opts.Verbose
+	all := outline.Outline{{Label: h.word(exit), Title: h.answer(exit), Rows: h.obstacles(exit)}}
+	add := func(label, title string, facts [][]string) {
+		if len(all) > findingsShown && !verbose {
+			facts = nil
 		}
-		if write("", []string{label, title}); shown {
-			write("  ", facts()...)
+		all = append(all, outline.Section{Label: label, Title: title, Rows: facts})
+	}
+	for _, f := range s.open() {
+		if s.violates(f) || f.Blame != nil && exit == reports.ExitUnknown || verbose {
+			add(fmt.Sprint(f.mark(), " ", f.Number), f.Title, h.facts(f))
 		}
 	}
-	for i, f := range h.state.open() {
-		item(i, fmt.Sprint(f.mark(), " ", f.Number), f.Title, func() [][]string { return h.facts(f, i == 0 || h.opts.Verbose) })
+	for _, a := range s.changed() {
+		add(fmt.Sprint("≠ ", a.Number), a.Title, h.changedFacts(a))
 	}
-	for i, a := range h.state.changed() {
-		item(i, fmt.Sprint("≠ ", a.Number), a.Title, func() [][]string { return h.changedFacts(a) })
+	notes := s.Notes
+	if !verbose {
+		notes = h.notes(false)
 	}
-	b.WriteString("\n")
-	write("", append(h.nextSteps(), []string{"report", doc.Page})...)
-	return b.String()
+	rest := append([][]string{{"hunt", fmt.Sprintf("seed %d, %s", s.Seed, s.progress())}}, notes...)
+	for _, warning := range h.opts.Warnings {
+		rest = append(rest, []string{"warning", warning})
+	}
+	return append(all, outline.Section{Rows: append(rest, h.nextSteps(exit)...)})
+}
+
+// nextSteps says what a reader can do now.
+func (h *Hunt) nextSteps(exit int) (rows [][]string) {
+	s := h.state
+	if s.violated() && s.Change == nil || len(s.changed()) > 0 {
+		rows = append(rows, []string{"to accept", "copy an entry from " + h.opts.Store.acceptPath(s) + " into a file for --accepted"})
+	}
+	unfinished := slices.ContainsFunc(s.open(), func(f *Finding) bool { return f.unfinished(s.Simulated) })
+	uncleared := exit == reports.ExitUnknown && s.Change != nil
+	if s.Interrupted || unfinished || len(s.Overruns) > 0 || uncleared {
+		rows = append(rows, []string{"continue", fmt.Sprint(h.opts.Again, " --seed ", s.Seed)})
+	}
+	if uncleared && s.Change.Untested() && len(s.open()) == 0 {
+		rows = append(rows, []string{"to pass", "add --allow unknown, if no run can reach these lines"})
+	}
+	return append(rows, []string{"report", h.Report()})
 }
 
 func (f *Finding) mark() string {
@@ -61,12 +74,8 @@ func (f *Finding) mark() string {
 }
 
 // facts describes a finding, a label and a sentence each.
-func (h *Hunt) facts(f *Finding, all bool) [][]string {
-	rows := slices.Concat(f.steps(), [][]string{{"proof", summary.Clip(f.First, 400)}})
-	if all {
-		rows = append(rows, f.FactRows()...)
-	}
-	rows = append(rows, f.blameFacts()...)
+func (h *Hunt) facts(f *Finding) [][]string {
+	rows := slices.Concat(f.steps(), [][]string{{"proof", summary.Clip(f.First, 400)}}, f.FactRows(), f.blameFacts())
 	add := func(label, text string) {
 		if text != "" {
 			rows = append(rows, []string{label, text})
@@ -81,19 +90,17 @@ func (h *Hunt) facts(f *Finding, all bool) [][]string {
 	if f.Known != nil {
 		add("known", f.known())
 	}
-	if f.Trouble == nil && all {
-		rows = append(rows, h.studyFacts(f)...)
-	}
 	if f.Trouble == nil {
+		rows = append(rows, h.studyFacts(f)...)
 		add("test", h.opts.Store.path(h.state, f, ".yaml"))
 		add("", f.describeTest())
-	} else if all {
+	} else {
 		add("scenario", h.opts.Store.path(h.state, f, ".yaml"))
 	}
-	if all && f.Trouble == nil && f.Accepted == nil {
+	if f.Trouble == nil && f.Accepted == nil {
 		add("details", h.opts.Store.path(h.state, f, ".md"))
 	}
-	if all && f.Test != "" {
+	if f.Test != "" {
 		add("Go test", h.opts.Store.path(h.state, f, testExtension))
 	} else if h.opts.Verbose {
 		add("no Go test", f.NoTest)

@@ -1,12 +1,12 @@
 package hunt
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -138,29 +138,38 @@ func (s *State) culprits(u Undecided) []string {
 	})
 }
 
-// undecided lists the reasons for runs without a verdict. Failed heals, and reasons that only appear after certain faults, may be bugs,
-// so they come first.
-func (s *State) undecided() (rows [][]string) {
-	names := slices.SortedFunc(maps.Keys(s.Undecided), func(a, b string) int {
-		return cmp.Or(cmp.Compare(s.Undecided[b].Runs, s.Undecided[a].Runs), strings.Compare(a, b))
-	})
-	var rest [][]string
-	for _, name := range names {
+// withoutVerdict lists the reasons for runs without a verdict, the most frequent first.
+func (s *State) withoutVerdict() topic {
+	t := topic{label: "no verdict", noun: "run"}
+	for _, name := range slices.Sorted(maps.Keys(s.Undecided)) {
 		u := s.Undecided[name]
 		text := name + " in " + verdict.Count(u.Runs, "run")
-		culprits := s.culprits(u)
-		if len(culprits) > 0 && !u.Unhealed {
+		if culprits := s.culprits(u); len(culprits) > 0 && !u.Unhealed {
 			text += ", all with the fault " + strings.Join(culprits, " and ")
 		}
 		if u.Run != "" {
 			text += ", such as " + u.Run
 		}
 		check, _, _ := strings.Cut(name, "/")
-		if text += ": " + strings.TrimPrefix(u.Reason, check+": "); len(culprits) > 0 || u.Unhealed {
-			rows = append(rows, []string{"worth a look", text})
-		} else {
-			rest = append(rest, []string{"no verdict", text})
+		t.items = append(t.items, item{name, text + ": " + strings.TrimPrefix(u.Reason, check+": "), u.Runs})
+	}
+	slices.SortStableFunc(t.items, func(a, b item) int { return b.count - a.count })
+	return t
+}
+
+// suspicious lists what may be a bug, although no check has failed: a failed heal, a reason that only appears after certain faults, or a
+// flood in a log.
+func (s *State) suspicious() topic {
+	t := topic{label: "worth a look", noun: "lead"}
+	for _, reason := range s.withoutVerdict().items {
+		if u := s.Undecided[reason.name]; u.Unhealed || len(s.culprits(u)) > 0 {
+			t.add(reason.name, reason.text)
 		}
 	}
-	return append(rows, rest...)
+	for _, message := range slices.Sorted(maps.Keys(s.Floods)) {
+		f := s.Floods[message]
+		t.add("repeated error "+strconv.Quote(message),
+			fmt.Sprintf("a member kept logging one error in %s, such as %d times in %s: %s", verdict.Count(f.Runs, "run"), f.Lines, f.Run, message))
+	}
+	return t
 }

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,7 +17,7 @@ func (h *Hunt) exit() int {
 			codes = append(codes, u.Exit)
 		}
 	}
-	if h.doubt() != "" && !h.opts.AllowUnknown {
+	if len(h.blockingGaps()) > 0 && !h.opts.AllowUnknown {
 		codes = append(codes, reports.ExitUnknown)
 	}
 	if h.state.violated() {
@@ -44,10 +43,10 @@ func (h *Hunt) failed() bool {
 }
 
 // violated reports whether a finding fails the hunt.
-func (s *State) violated() bool {
-	return slices.ContainsFunc(s.Findings, func(f *Finding) bool {
-		return f.Blame.Guilty() || s.Change == nil && !f.SetAside && f.Accepted == nil
-	})
+func (s *State) violated() bool { return slices.ContainsFunc(s.Findings, s.violates) }
+
+func (s *State) violates(f *Finding) bool {
+	return f.Blame.Guilty() || s.Change == nil && !f.SetAside && f.Accepted == nil
 }
 
 // noFaultStruck reports whether the hunt has faults, and hasn't tested any of them.
@@ -66,27 +65,51 @@ func (h *Hunt) ranWithoutFaults() bool {
 	return h.opts.Space.Programs != OnlyPrograms && len(h.state.WithFault) == 0 && h.noFaultStruck()
 }
 
-// answer says in a sentence what the hunt has found out.
+// answer says in a sentence what has decided the exit code.
 func (h *Hunt) answer(exit int) string {
-	s, doubt := h.state, h.doubt()
-	if exit == reports.ExitPass && doubt != "" {
-		doubt += "; this passes only because of --allow"
+	s, gaps := h.state, h.blockingGaps()
+	subject, broken, unclear, clean := "the hunt in "+s.tested(), " found a violation", " is inconclusive: ", " found no new violation"
+	if s.Change != nil {
+		subject, broken, unclear = "the change from "+s.Change.Base, " breaks "+s.tested(), " isn't cleared: "
+		clean = " broke nothing that was tested in " + s.tested()
 	}
-	if s.Change == nil {
-		text := fmt.Sprintf("hunt in %s, seed %d: %s", s.tested(), s.Seed, s.progress())
-		if doubt != "" && !s.violated() {
-			text += "; " + doubt
-		}
-		return text
-	}
-	subject := "the change from " + s.Change.Base
 	switch {
-	case s.violated():
-		return subject + " breaks " + s.tested()
-	case exit == reports.ExitChanged || exit == reports.ExitPass && len(s.changed()) > 0:
+	case exit == reports.ExitViolation:
+		return subject + broken
+	case exit == reports.ExitInternal:
+		return subject + unclear + "a run had an internal error"
+	case summary.Interrupted(exit):
+		return subject + unclear + "the search didn't finish"
+	case exit == reports.ExitUnknown:
+		return subject + unclear + gaps[0].Gap
+	case exit == reports.ExitPass && len(gaps) > 0:
+		return subject + unclear + gaps[0].Gap + "; this passes only because of --allow"
+	case len(s.changed()) > 0:
 		return subject + " changes " + verdict.Count(len(s.changed()), "response") + " of " + s.tested()
-	case doubt != "" || exit != reports.ExitPass:
-		return subject + " isn't cleared: " + cmp.Or(doubt, "the hunt didn't finish")
 	}
-	return subject + " broke nothing that was tested in " + s.tested()
+	return subject + clean
+}
+
+// obstacles returns the details of a verdict that is due to missing evidence, or to an error of Whitewater.
+func (h *Hunt) obstacles(exit int) (rows [][]string) {
+	s, runs := h.state, h.state.withoutVerdict()
+	if exit == reports.ExitInternal {
+		runs.items = slices.DeleteFunc(runs.items, func(reason item) bool { return s.Undecided[reason.name].Exit != exit })
+		return runs.rows()
+	}
+	if exit != reports.ExitUnknown {
+		return nil
+	}
+	gaps := h.blockingGaps()
+	for _, gap := range gaps[1:] { // the answer has the first
+		rows = append(rows, []string{"also", gap.Gap})
+	}
+	if slices.ContainsFunc(gaps, isAboutRuns) {
+		runs.items = runs.items[:min(len(runs.items), findingsShown)]
+		rows = append(rows, runs.rows()...)
+	}
+	if h.inOvertime() && (h.declined || h.opts.Left() == 0) && len(s.unaccounted()) > 0 {
+		rows = append(rows, []string{"extra time", fmt.Sprintf("%v beyond the budget weren't enough for the comparisons", h.opts.Overtime)})
+	}
+	return rows
 }

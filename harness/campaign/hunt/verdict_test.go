@@ -41,7 +41,7 @@ func TestExitCodeFollowsTheCoverageRecord(t *testing.T) {
 	}
 }
 
-func TestSuspiciousUndecidedRunsComeFirst(t *testing.T) {
+func TestSuspiciousUndecidedRunsAreWorthALook(t *testing.T) {
 	s := &State{Runs: 100, WithFault: counts{"kill": 5, "pause": 90}, Undecided: map[string]Undecided{
 		"durable":  {Runs: 9, Reason: "durable: unread", Faults: []string{"pause"}},
 		"recovery": {Runs: 4, Reason: "slow", Faults: []string{"kill", "pause"}, Run: "r7"},
@@ -50,9 +50,10 @@ func TestSuspiciousUndecidedRunsComeFirst(t *testing.T) {
 	want := [][]string{
 		{"worth a look", "recovery in 4 runs, all with the fault kill, such as r7: slow"},
 		{"no verdict", "durable in 9 runs: unread"},
+		{"no verdict", "recovery in 4 runs, all with the fault kill, such as r7: slow"},
 		{"no verdict", "hashes in 2 runs: missing"},
 	}
-	if got := s.undecided(); !slices.EqualFunc(got, want, slices.Equal) {
+	if got := append(s.suspicious().rows(), s.withoutVerdict().rows()...); !slices.EqualFunc(got, want, slices.Equal) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

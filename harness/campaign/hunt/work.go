@@ -1,18 +1,14 @@
 package hunt
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
-	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // nextOf returns the next job of a finding's study, or false if it has none now.
@@ -49,7 +45,7 @@ func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string)
 	if f.spent += result.Took; f.Blame != nil {
 		h.fileStrays(f, result)
 	}
-	was, blame := f.Case, *cmp.Or(f.Blame, &gate.Blame{})
+	was, wasGuilty := f.Case, f.Blame.Guilty()
 	named := &Finding{Number: f.Number, Case: was}
 	f.study.Take(result)
 	if f.file() != named.file() { // a smaller run has another symptom
@@ -63,20 +59,18 @@ func (h *Hunt) recordStudied(f *Finding, result campaign.Result) (news []string)
 	if f.Blame.Guilty() {
 		h.state.promote(f)
 	}
-	if f.Blame != nil && f.Number > 0 {
-		news = blameNews(f, blame)
+	settled := f.Blame != nil && f.Blame.Finished && !f.Blame.Guilty() && f.Accepted == nil
+	if f.Number > 0 && (settled || f.Blame.Guilty() && !wasGuilty) {
+		news = append(news, fmt.Sprintf("finding %d is %s", f.Number, f.Blame.Verdict))
 	}
 	if f.Shrunk && (!was.Shrunk || f.Requests != was.Requests) {
 		news = append(news, fmt.Sprintf("finding %d is shrunk to %s", f.Number, f.Size()))
 	}
 	if f.Measured && !was.Measured {
-		news = append(news, fmt.Sprintf("finding %d has a regression test: %s", f.Number, f.describeTest()))
-	}
-	if f.Takes != nil && f.Takes != was.Takes {
-		news = append(news, fmt.Sprintf("finding %d requires %s", f.Number, f.TakesLine()))
+		news = append(news, fmt.Sprintf("finding %d has a regression test", f.Number))
 	}
 	if f.Cause != was.Cause {
-		news = append(news, fmt.Sprintf("finding %d: %s", f.Number, inBrief(f.Cause)))
+		news = append(news, fmt.Sprintf("finding %d is analyzed in %s", f.Number, h.Report()))
 	}
 	if f.Blame != nil && !f.Blame.Guilty() { // what is known about it mustn't clear another one
 		return news
@@ -102,19 +96,6 @@ func (f *Finding) preferQuicker(seen symptom.Symptom, result campaign.Result) {
 	if seen.Known != nil && f.Known != nil && !f.Shrunk && f.study == nil && (f.took == 0 || result.Took < f.took) {
 		f.beginWith(seen, result)
 	}
-}
-
-// inBrief returns the first claim about a cause, as a part of a sentence.
-func inBrief(c *cause.Cause) string {
-	if len(c.Claims) == 0 || c.Claims[0].Says == "" {
-		return "nothing is known about its cause"
-	}
-	claim := c.Claims[0]
-	text := strings.TrimSuffix(strings.ToLower(claim.Says[:1])+claim.Says[1:], ".")
-	if evidence := claim.Evidence(); evidence != "" {
-		text += " (" + evidence + ")"
-	}
-	return text
 }
 
 // merge makes one finding of all that have turned out to be the same as one that has changed. Until they are shrunk, a fault that two findings

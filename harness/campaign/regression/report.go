@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/outline"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -80,12 +80,11 @@ func (t *Test) details() (rows [][]string) {
 }
 
 // Text returns the result of the test for a terminal.
-func (t *Test) Text() string {
-	text := fmt.Sprintf("%s  %s\n", strings.ToUpper(string(t.Status())), t.Title())
-	for _, row := range slices.Concat([][]string{{"test", t.Name}, {"result", t.Reason()}}, t.details(), t.addedRows(), t.fallback().rows()) {
-		text += fmt.Sprintf("  %-8s %s\n", row[0], strings.ReplaceAll(row[1], "\n", " "))
-	}
-	return text
+func (t *Test) Text() string { return outline.Outline{t.section()}.Text(0) }
+
+func (t *Test) section() outline.Section {
+	rows := slices.Concat([][]string{{"test", t.Name}, {"result", t.Reason()}}, t.details(), t.addedRows(), t.fallback().rows())
+	return outline.Section{Label: strings.ToUpper(string(t.Status())), Title: t.Title(), Rows: rows}
 }
 
 func (t *Test) progress() string {
@@ -116,20 +115,29 @@ type testDocument struct {
 
 func (s *Suite) outcome() campaign.Outcome {
 	doc := document{Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit()}
-	var texts []string
-	markdown := fmt.Sprintf("### %s %s\n\n| test | finding | status | reason |\n|---|---|---|---|\n", campaign.Mark(doc.ExitCode), s.tally())
 	for _, t := range s.Tests {
 		entry := testDocument{t.Name, t.Title(), t.Status(), t.Reason(), t.Rate.Runs, t.Rate.Shown, t.others, t.unjudged, t.Chance(), "", t.fallback()}
 		if t.Exit() == reports.ExitViolation {
 			entry.Report = t.Summary().Report
 		}
-		doc.Findings, texts = append(doc.Findings, entry), append(texts, t.Text())
-		markdown += fmt.Sprintf("| %s | %s | %s | %s |\n", escape.Markdown(t.Name), escape.Markdown(t.Title()), t.Status(), escape.Markdown(t.explanation()))
+		doc.Findings = append(doc.Findings, entry)
 	}
+	result := s.outline()
+	return campaign.Outcome{Exit: doc.ExitCode, Text: result.Text(s.Width), Markdown: result.Markdown(campaign.Mark(doc.ExitCode)), Document: doc}
+}
+
+// outline returns the verdict, the tests that have caused it, and then the others. The status of a single test is the verdict.
+func (s *Suite) outline() (all outline.Outline) {
 	if len(s.Tests) > 1 {
-		texts = append(texts, fmt.Sprintf("%s  %s\n", reports.Word(doc.ExitCode), s.tally()))
+		all = outline.Outline{{Label: reports.Word(s.exit()), Title: s.tally()}}
 	}
-	return campaign.Outcome{Exit: doc.ExitCode, Text: strings.Join(texts, "\n"), Markdown: markdown, Document: doc}
+	rank := func(t *Test) int {
+		return slices.Index([]bool{t.Exit() == s.exit(), t.Exit() != reports.ExitPass, true}, true)
+	}
+	for _, t := range slices.SortedStableFunc(slices.Values(s.Tests), func(a, b *Test) int { return rank(a) - rank(b) }) {
+		all = append(all, t.section())
+	}
+	return all
 }
 
 // tally counts the tests by their status: "3 findings: 2 fixed, 1 still there".

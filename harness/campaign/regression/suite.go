@@ -18,6 +18,8 @@ type Suite struct {
 	Root string
 	// AllowUnknown lets undecided tests pass.
 	AllowUnknown bool
+	// Width is that of the lines of the result; 0 = any.
+	Width int
 	// Show is called after each run with a line that says how far the suite has come; nil = not needed.
 	Show func(progress string)
 

@@ -16,8 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
-	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/outline"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 
@@ -131,9 +130,9 @@ func (c *Proposal) Same(ctx context.Context, allowUnknown bool, width int) campa
 		exit, text = reports.ExitPass, text+"; this passes only because of --allow"
 	}
 	word := reports.Word(exit)
+	result := outline.Outline{{Label: word, Title: text}}
 	return campaign.Outcome{
-		Exit: exit, Text: layout.Fields([][]string{{word, text}}, "", width),
-		Markdown: fmt.Sprintf("### %s %s\n", campaign.Mark(exit), escape.Markdown("T"+text[1:])),
+		Exit: exit, Text: result.Text(width), Markdown: result.Markdown(campaign.Mark(exit)),
 		Document: map[string]any{
 			"schema": "whitewater/hunt/1", "verdict": strings.ToLower(word), "exit_code": exit, "reason": text, "findings": []any{},
 			"change": gate.Report{Base: c.Title, Sum: c.Sum(), Unbuilt: c.Unbuilt, Hunks: []gate.Tested{}},

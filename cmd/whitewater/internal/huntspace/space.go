@@ -4,7 +4,6 @@ package huntspace
 import (
 	"cmp"
 	"context"
-	"io"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -31,7 +30,6 @@ type Options struct {
 	Programs        string // as in hunt.Space
 	// These say that the hunt keeps to the base scenario's networks, number of members, workloads, and random faults.
 	Net, Nodes, Workloads, Faults bool
-	Log                           io.Writer // is told what the hunt leaves out
 }
 
 // Of returns the space of the scenarios that share a base, and its gaps. The runner's workers must have been started.
@@ -64,17 +62,28 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 		return nil, nil, runner.Refuse(rejected, "")
 	}
 	space.Faults = without(space.Faults, capability.Fault, gaps, faultName)
-	space.Gaps = entriesOf(gaps, base.Target.Name)
+	space.Gaps, space.Requested = entriesOf(gaps, base.Target.Name), requested(base, o)
 	return space, gaps, nil
+}
+
+// requested returns the value for hunt.Space.Requested.
+func requested(base *scenarios.Scenario, o Options) []string {
+	all := slices.Clone(base.Checks)
+	if o.Faults {
+		all = append(all, base.Faults.Random...)
+	}
+	if o.Workloads {
+		for _, name := range base.Load.Workloads {
+			all = append(all, "workload "+name, capability.LoadEntry)
+		}
+	}
+	return all
 }
 
 // space returns the space that the hunt would have on machines that allow everything.
 func (c *candidates) space(r *runner.Runner) (space *hunt.Space, err error) {
 	base, o := c.base, c.options
 	gaps := c.declaredGaps(r)
-	if c.store != nil {
-		tellOmissions(o.Log, base.Target.Name, omissions(c.store, gaps))
-	}
 	space = &hunt.Space{
 		Base: base, Faults: without(c.faults, capability.Fault, gaps, faultName), Unknown: c.store != nil,
 		BlackBox: fit.TracedOf(base, c.store).Server, Profile: c.driver.Profile, Programs: o.Programs, DefaultSettings: o.DefaultSettings,

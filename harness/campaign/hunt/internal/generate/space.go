@@ -40,6 +40,8 @@ type Space struct {
 	// Gaps says what the space lacks because of the store or this machine, as entries of a coverage record. Untested has more of that, as text.
 	Gaps     []history.Coverage
 	Untested []string
+	// Requested has what the user has named: faults, checks, and "workload NAME". A result spells out the gaps with these subjects.
+	Requested []string
 	// Cancels says that Whitewater's own client of etcd sends the load, so that requests can be cancelled.
 	Cancels bool
 	// Edges says that seeds can have the workload edges.

@@ -11,7 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/schedule"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inventory"
-	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -66,7 +65,6 @@ func (g *timers) noteTimers(r *Run, timers map[string]time.Duration) {
 // Notes returns a row about the timers that no fault has outlasted.
 func (g *timers) Notes() [][]string {
 	s := g.state
-	const shown = 5
 	var longer []string
 	for _, function := range slices.Sorted(maps.Keys(s.Timers)) {
 		if after := s.Timers[function]; after >= s.LongestFault {
@@ -78,7 +76,7 @@ func (g *timers) Notes() [][]string {
 	}
 	text := fmt.Sprintf("faults have outlasted %d of the %d timers that the server has set", len(s.Timers)-len(longer), len(s.Timers))
 	if len(longer) > 0 {
-		text += "; the longer ones: " + strings.Join(spelling.FirstFew(longer, shown, "and %d more"), ", ")
+		text += "; the longer ones: " + strings.Join(longer, ", ")
 	}
 	return [][]string{{"timers", text}}
 }
