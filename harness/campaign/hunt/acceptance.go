@@ -9,7 +9,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
-	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
@@ -68,25 +67,21 @@ func (h *Hunt) acceptLate(f *Finding, before *study.Case) (news []string) {
 	return []string{fmt.Sprintf("finding %d is accepted: %s", f.Number, e.Title)}
 }
 
-// acceptances lists the entries that have covered a finding or a changed answer.
+// acceptances lists the findings and the changed answers that an entry covers.
 func (s *State) acceptances() topic {
-	var all []Acceptance
-	seen := map[Acceptance][]string{}
-	add := func(a *Acceptance, how string) { all, seen[*a] = distinct.Append(all, *a), append(seen[*a], how) }
+	t := topic{label: "accepted", noun: "finding"}
+	add := func(a *Acceptance, seen string) {
+		t.add(a.Title, fmt.Sprintf("%s; reason: %s", seen, strings.Join(strings.Fields(a.Reason+" "+a.Link), " ")))
+	}
 	for _, f := range s.Findings {
 		if f.Accepted != nil && f.dismissed() {
-			add(f.Accepted, f.seen())
+			add(f.Accepted, f.seenAs(f.Accepted.Title))
 		}
 	}
 	for _, a := range s.Programs.Changed {
 		if a.Accepted != nil {
-			add(a.Accepted, a.Title)
+			add(a.Accepted, a.Accepted.Title)
 		}
-	}
-	t := topic{label: "accepted", noun: "finding"}
-	for _, a := range all {
-		why := strings.Join(strings.Fields(a.Reason+" "+a.Link), " ")
-		t.add(a.Title, fmt.Sprintf("%s: %s; seen as %s", a.Title, why, strings.Join(seen[a], "; as ")))
 	}
 	return t
 }

@@ -20,7 +20,7 @@ func TestFindingsAreShownAndThenExplained(t *testing.T) {
 	h.opts.Show = func(_ Progress, news []string) { told = append(told, news...) }
 	o := x.conduct(h, "3.7.0", twoBugs)
 	news := strings.Join(told, "\n")
-	found, explained := strings.Index(news, "finding 1: Missed watch event"), strings.Index(news, "finding 1: apart from its faults, the violation needs no goroutine pause")
+	found, explained := strings.Index(news, "finding 1: Missed watch event"), strings.Index(news, "finding 1 is analyzed")
 	if found < 0 || explained < found {
 		t.Errorf("finding 1 must be shown, and then explained:\n%s", news)
 	}

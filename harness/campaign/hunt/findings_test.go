@@ -98,7 +98,7 @@ func TestAcceptingAFinding(t *testing.T) {
 	o = x.finishes(h, old)
 	page, _ := os.ReadFile(x.store.Page())
 	if o.Exit != reports.ExitPass || h.state.Shrinking > 0 || strings.Count(o.Text, "index out of range") != 1 ||
-		!strings.Contains(o.Text, ", in 2 runs: we restart it") || !strings.Contains(string(page), "we restart it") {
+		!strings.Contains(o.Text, ", in 2 runs; reason: we restart it") || !strings.Contains(string(page), "we restart it") {
 		t.Errorf("exit code %d after %g s of shrinking:\n%s", o.Exit, h.state.Shrinking, o.Text)
 	}
 

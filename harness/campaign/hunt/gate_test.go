@@ -131,13 +131,13 @@ func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
 		want string
 	}{
 		"a new bug":                    {madeUpPair{onBase: noBugs, withChange: afterKills(missed)}, `VIOLATION .*new +6 of 6 runs reproduce it with the change, and 0 of 6 without`},
-		"an old bug":                   {madeUpPair{onBase: afterKills(missed), withChange: afterKills(missed)}, `PASS .*1 of 1 changed line ran.* old +Missed watch event`},
+		"an old bug":                   {madeUpPair{onBase: afterKills(missed), withChange: afterKills(missed)}, `PASS .*1 of 1 changed line ran.*\nold +1 problem: Missed watch event`},
 		"a bug that never shows again": {madeUpPair{onBase: noBugs, withChange: once(missed), budget: 20 * time.Second, overtime: 9 * time.Second}, `UNKNOWN .*extra time +9s .*\? 1  Missed.*continue`},
 		"a bug in the last run":        {madeUpPair{onBase: noBugs, withChange: broken, budget: time.Second, overtime: time.Minute}, `VIOLATION `},
 		"a bug in a new feature":       {madeUpPair{onBase: afterKills(), withChange: afterKills(missed)}, `VIOLATION .*the base can't run its scenario`},
 		"another kind on the base":     {madeUpPair{onBase: afterKills(early), withChange: afterKills(missed)}, `VIOLATION `},
-		"an accepted bug as before":    {madeUpPair{onBase: afterKills(early), withChange: afterKills(early)}, `PASS .*accepted +Early events`},
-		"a rare accepted bug":          {madeUpPair{onBase: noBugs, withChange: once(early)}, `PASS .*accepted +Early events`},
+		"an accepted bug as before":    {madeUpPair{onBase: afterKills(early), withChange: afterKills(early)}, `PASS .*accepted +1 finding: Early events`},
+		"a rare accepted bug":          {madeUpPair{onBase: noBugs, withChange: once(early)}, `PASS .*accepted +1 finding: Early events`},
 		"an accepted bug made common":  {madeUpPair{onBase: noBugs, withChange: afterKills(early)}, `VIOLATION .*only at the base's failure rate`},
 		"starts that fail":             {madeUpPair{onBase: noBugs, withChange: afterKills()}, `VIOLATION .*doesn't start.*no such codec.*whitewater run `},
 		"new runs without a verdict":   {madeUpPair{onBase: noBugs, withChange: afterKills(idle)}, `VIOLATION .*only 0 of 25 cas`},
@@ -194,7 +194,7 @@ func TestAHuntInTheBaseSparesItsRuns(t *testing.T) {
 		}
 		(&madeUpPair{withChange: old}).hunt(t, nightly)
 		pair := madeUpPair{onBase: old, withChange: old}
-		if _, o := pair.hunt(t, opts); o.Exit != reports.ExitPass || strings.Contains(o.Text, "runs of earlier hunts") != sameBuild {
+		if _, o := pair.hunt(t, opts); o.Exit != reports.ExitPass || strings.Contains(o.Markdown, "runs of earlier hunts") != sameBuild {
 			t.Errorf("same build %t: %d runs on the base%s", sameBuild, pair.baseRuns, o.Text)
 		}
 		if sameBuild {
@@ -235,7 +235,7 @@ func TestAGateWithFaultsMustHaveTestedOne(t *testing.T) {
 func TestAnOldBugGetsNoOvertime(t *testing.T) {
 	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
 	pair := madeUpPair{onBase: broken, withChange: broken, budget: time.Second, overtime: time.Hour}
-	if _, o := pair.hunt(t, gateOptions(t, 0)); pair.baseRuns != 2 || !strings.Contains(o.Text, " old ") {
+	if _, o := pair.hunt(t, gateOptions(t, 0)); pair.baseRuns != 2 || !strings.Contains(o.Text, "\nold ") {
 		t.Errorf("after %d runs on the base:%s", pair.baseRuns, o.Text)
 	}
 }

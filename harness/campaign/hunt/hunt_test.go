@@ -309,7 +309,7 @@ func TestRetests(t *testing.T) {
 	}{
 		{"3.5.16", noBugs, 1, reports.ExitUnknown, statusUnsure, "1 seed didn't reproduce it, and 6 of 6 did before; the chance of having missed it is 14 %"},
 		{"3.5.16", noBugs, 0, reports.ExitPass, statusGone, "7 seeds didn't reproduce it, and 6 of 6 did before; the chance of having missed it is 0.058 %"},
-		{"3.5.13", always, 0, reports.ExitViolation, statusThere, "known    etcd 18089, fixed in 3.5.16: the same scenario passes on that release"},
+		{"3.5.13", always, 0, reports.ExitViolation, statusThere, "known   etcd 18089, fixed in 3.5.16: the same scenario passes on that release"},
 	} {
 		retest, err := x.store.Retest(run)
 		if err != nil {

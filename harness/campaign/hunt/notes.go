@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -74,7 +75,7 @@ func (t topic) line(width int) []string {
 	const labelColumns, narrowest = len("worth a look  "), 80
 	total, names := 0, []string(nil)
 	for _, item := range t.items {
-		total, names = total+item.count, append(names, item.name)
+		total, names = total+item.count, distinct.Append(names, item.name)
 	}
 	text := verdict.Count(total, t.noun) + ": " + strings.Join(names, ", ")
 	return []string{t.label, summary.Clip(text, max(width, narrowest)-labelColumns)}
@@ -85,25 +86,24 @@ func (s *State) bystanders() []topic {
 	leads, known := topic{label: "undecided", noun: "lead"}, topic{label: "known", noun: "bug"}
 	old, rare := topic{label: "old", noun: "problem"}, topic{label: "rare", noun: "problem"}
 	for _, f := range s.outcomes() {
-		switch b := f.Blame; {
-		case b.Guilty(), f.Accepted != nil && f.dismissed():
-		case b == nil && f.SetAside:
-			known.add(f.Title, f.seen()+": "+f.known())
+		switch b, seen := f.Blame, f.seenAs(f.Title); {
+		case s.violates(f), f.Accepted != nil && f.dismissed():
 		case b == nil:
+			known.add(f.Title, seen)
 		case !b.Passes():
-			leads.add(f.Title, f.seen())
+			leads.add(f.Title, seen)
 		case b.Verdict == blame.Old:
-			old.add(f.Title, f.seen())
+			old.add(f.Title, seen)
 		default:
-			rare.add(f.Title, f.seen())
+			rare.add(f.Title, seen)
 		}
 	}
 	return []topic{leads, s.suspicious(), old, rare, known, s.acceptances(), s.withoutVerdict()}
 }
 
-// seen names a finding, and says how often it has occurred, in the search and in a comparison.
-func (f *Finding) seen() string {
-	text := fmt.Sprintf("%s, in %s", f.Title, verdict.Count(f.Runs, "run"))
+// seenAs names a finding, and says how often it has occurred, in the search and in a comparison.
+func (f *Finding) seenAs(title string) string {
+	text := fmt.Sprintf("%s, in %s", title, verdict.Count(f.Runs, "run"))
 	if f.Blame != nil {
 		text += ": " + f.Blame.Evidence()
 	}

@@ -112,7 +112,7 @@ func TestARestartMustNotShow(t *testing.T) {
 	}
 	entry := f.proposal(s.Store)
 	entry.Reason = "it is planted"
-	if _, o := huntPrograms(t, "after a kill", *entry); o.Exit != reports.ExitPass || !strings.Contains(o.Text, entry.Reason) {
+	if _, o := huntPrograms(t, "after a kill", *entry); o.Exit != reports.ExitPass || !strings.Contains(o.Markdown, entry.Reason) {
 		t.Errorf("with its entry: %s", o.Text)
 	}
 }

@@ -128,7 +128,7 @@ func TestReportsHaveWhatTheTerminalCounts(t *testing.T) {
 	addLeads(h)
 	addChangedResponse(h)
 	o, page := concluded(t, h, 0)
-	want := []string{"activity/too-few-operations", "only 3 succeeded", "it is reported upstream", "https://example.com/1", "workload bank"}
+	want := []string{"activity/too-few-operations", "only 3 succeeded", "it is reported upstream", "https://example.com/1"}
 	for _, f := range h.state.Findings {
 		want = append(want, f.Title, f.Blame.Evidence())
 	}
