@@ -82,7 +82,7 @@ func TestAFindingWithNetworks(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$")
 	cmd.Env = append(os.Environ(), variable+"="+config.Scenario, withoutNetworks+"=1")
 	out, err := cmd.CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "STILL THERE") || !strings.Contains(string(out), "fallback real time without target.net") {
+	if err == nil || !strings.Contains(string(out), "STILL THERE") || !strings.Contains(string(out), "fallback  real time without target.net") {
 		t.Errorf("got %v and\n%s", err, out)
 	}
 

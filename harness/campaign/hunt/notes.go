@@ -122,12 +122,16 @@ func (h *Hunt) gaps() (missing, untested, untried topic) {
 			untested.add(subject, line)
 		}
 	}
+	var unmet []string
 	for _, name := range slices.DeleteFunc(h.search.Unreached(), generate.IsEvent) {
 		if slices.Contains(requested, name) {
-			missing.add(name, name+": the hunt ended before it was tested")
+			unmet = append(unmet, name)
 		} else {
 			untried.add(name, name)
 		}
+	}
+	if len(unmet) > 0 {
+		missing.add("", strings.Join(unmet, ", ")+": not tested in any run")
 	}
 	return missing, untested, untried
 }

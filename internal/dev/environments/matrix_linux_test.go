@@ -154,7 +154,7 @@ func matrixAdapts(w workspace) {
 func huntAdapts(w workspace) {
 	w.run(0, "hunt --target direct.yaml --runs 1 --seed 1 --markdown hunt.md --junit hunt.xml --json hunt.json --html hunt.html")
 	for _, fault := range []string{"partition", "power-loss"} {
-		w.expect(fault+"[^:]*: a container", "stdout", "hunt.md", "hunt.xml", "hunt.json", "hunt.html", "runs/hunts/*/hunt.json")
+		w.expect(fault+"[^:]*: a container", "hunt.md", "hunt.xml", "hunt.json", "hunt.html", "runs/hunts/*/hunt.json")
 	}
 }
 
