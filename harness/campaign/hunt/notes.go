@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -116,10 +117,11 @@ func (h *Hunt) gaps() (missing, untested, untried topic) {
 	requested := append([]string{"faults", "finished-runs", "cluster-size"}, h.opts.Space.Requested...) // every hunt is asked for these
 	gaps := gapsOf(h.coverage())
 	for i, line := range capability.Lines(gaps) {
-		if subject := gaps[i].Subject(); inCommon(strings.Split(subject, ", "), requested) > 0 {
-			missing.add(subject, line)
+		name := cmp.Or(gaps[i].Fault, gaps[i].Check, gaps[i].Gap)
+		if inCommon(strings.Split(gaps[i].Subject(), ", "), requested) > 0 {
+			missing.add(name, line)
 		} else {
-			untested.add(subject, line)
+			untested.add(name, line)
 		}
 	}
 	var unmet []string
