@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -77,17 +78,11 @@ func (sp *Space) portable(d *draft) *scenarios.Scenario {
 
 // Notes says what is in the directory of the corpus, and which of the user's seeds haven't run.
 func (g keptScenarios) Notes() [][]string {
-	var parts []string
-	if n := g.scenarios.Stored(); n > 0 {
-		parts = append(parts, verdict.Count(n, "scenario")+" that reached rare code")
-	}
-	if n := len(g.ownSeeds); n > 0 {
-		parts = append(parts, verdict.Count(n, "seed file")+" of yours")
-	}
-	if parts == nil {
+	kept, seeds := g.scenarios.Stored(), len(g.ownSeeds)
+	if kept+seeds == 0 {
 		return nil
 	}
-	text := g.space.Corpus + " has " + strings.Join(parts, " and ")
+	text := fmt.Sprintf("%s has %s and %s of yours", g.space.Corpus, verdict.Count(kept, "kept scenario"), verdict.Count(seeds, "seed file"))
 	unused := slices.DeleteFunc(slices.Clone(g.ownSeeds), func(name string) bool { return g.state.Tried(seedFeaturePrefix + name) })
 	if len(unused) > 0 {
 		text += "; not tried: " + strings.Join(unused, ", ")
