@@ -51,17 +51,18 @@ var delay = Fault{
 		least := 2 * aDelay.in(hit.Shape, units.Span{}).Min // with the lowest jitter in both directions
 		waiting, full := waitingBytes(c.Network, linksOf(hit))
 		ownQuorum := hit.listed && 2*len(hit.Nodes) > len(c.Nodes) && len(hit.Others) > 0
-		if ownQuorum || hit.beganDown { // reads need no delayed link, or are slow anyway because the target has just come back
+		if ownQuorum || hit.beganDown && full { // reads need no delayed link, or may be slow because the target has just come back
 			return waiting, full
 		}
-		took, err := fastestRead(ctx, c, hit.Nodes[0])
+		reader := slices.Concat(running(c, hit.Nodes), hit.Nodes)[0]
+		took, err := fastestRead(ctx, c, reader)
 		if full && (err != nil || took < least) { // the target may have no leader, or answer reads without asking the others
 			return waiting, true
 		}
 		if err != nil {
 			return err.Error(), false
 		}
-		return fmt.Sprintf("a linearizable read at %s takes %v; one round trip takes at least %v", hit.Nodes[0], took.Round(time.Millisecond), least), took >= least
+		return fmt.Sprintf("a linearizable read at %s takes %v; one round trip takes at least %v", reader, took.Round(time.Millisecond), least), took >= least
 	},
 }
 
