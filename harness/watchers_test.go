@@ -11,7 +11,7 @@ import (
 
 func TestWatchersAreSpreadOverTheMembers(t *testing.T) {
 	for watchers, want := range map[int]map[history.NodeID]int{
-		0: {"n1": 1, "n2": 1, "n3": 1}, 1: {"n1": 1}, 8: {"n1": 3, "n2": 3, "n3": 2},
+		0: {"n1": 1, "n2": 1, "n3": 1}, 1: {"n1": 1}, 8: {"n1": 3, "n2": 3, "n3": 2}, scenarios.NoWatchers: {},
 	} {
 		h, sum := measureSmall(t, 0, func(s *scenarios.Scenario) {
 			s.Target.Nodes, s.Load.Workloads, s.Load.Watchers, s.Load.Total = 3, []string{"watch-latency"}, watchers, 50

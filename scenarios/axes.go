@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,12 +61,12 @@ func trySetting(p *parser, key, content *yaml.Node, names Names) (setting, bool)
 		p.unknown(key, "field", "a scenario", allowed)
 		return setting{}, false
 	}
-	before := len(p.problems)
+	before, content := len(p.problems), f.expandNone(content)
 	p.enter(key.Value, content, func() { f.value.read(p, content) })
 	return setting{key.Value, Setting{written(content), content}}, len(p.problems) == before
 }
 
-// written returns a value as short text: a word, or several joined by commas.
+// written returns a value as short text: a word, several joined by commas, or none.
 func written(n *yaml.Node) string {
 	if n.Kind == yaml.ScalarNode {
 		return n.Value
@@ -74,7 +75,7 @@ func written(n *yaml.Node) string {
 	for _, c := range n.Content {
 		parts = append(parts, written(resolve(c)))
 	}
-	return strings.Join(parts, ",")
+	return cmp.Or(strings.Join(parts, ","), none)
 }
 
 // settings is a list of combinations to exclude, or of cells to include.

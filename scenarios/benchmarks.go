@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"fmt"
+	"cmp"
 	"math"
 	"strconv"
 )
@@ -20,14 +20,16 @@ const (
 	maxKeySpace = min(1<<48, math.MaxInt)
 )
 
-// checkWatchers refuses 0, too, because it would mean the default, and not a load without watchers.
-func checkWatchers(text string) error {
-	if n, _ := strconv.Atoi(text); n < 1 || n > maxWatchers {
-		return fmt.Errorf("expected 1 to %d watchers, got %s; the workload puts sends the same writes without any",
-			maxWatchers, text)
-	}
-	return nil
+// watchers is a number of watchers. It stores 0 as NoWatchers, because the zero value stands for the default.
+type watchers struct{ to *int }
+
+func (w watchers) Set(text string) error {
+	err := integer(w.to).to.Set(text)
+	*w.to = cmp.Or(*w.to, NoWatchers)
+	return err
 }
+
+func (w watchers) String() string { return strconv.Itoa(max(0, *w.to)) }
 
 // checkBenchmark says which settings of benchmarks don't go together.
 func (l *Load) checkBenchmark(say func(path, format string, args ...any)) {
@@ -51,35 +53,16 @@ func (l *Load) checkBenchmark(say func(path, format string, args ...any)) {
 }
 
 // keySpace is a number of keys. Most of them may never be written, so it can be larger than other numbers.
-func keySpace(to *int) quantity { return quantity{(*keySpaceValue)(to), "number", `^[0-9]+$`, true} }
-
-type keySpaceValue int
-
-func (k *keySpaceValue) Set(text string) error {
-	parsed, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || parsed > maxKeySpace {
-		return fmt.Errorf("%q is not a whole number from 0 to %d", text, maxKeySpace)
-	}
-	*k = keySpaceValue(parsed)
-	return nil
-}
-
-func (k *keySpaceValue) String() string { return strconv.Itoa(int(*k)) }
+func keySpace(to *int) quantity { return number(whole[int]{to, maxKeySpace}) }
 
 // percentLeft is a percentage whose default is 100. It stores what is left of 100, so that the default is zero.
-func percentLeft(to *int) quantity {
-	return quantity{(*percentLeftValue)(to), "number", `^[0-9]+$`, true}
+type percentLeft struct{ to *int }
+
+func (p percentLeft) Set(text string) error {
+	var percent int
+	err := whole[int]{&percent, 100}.Set(text)
+	*p.to = 100 - percent
+	return err
 }
 
-type percentLeftValue int
-
-func (p *percentLeftValue) Set(text string) error {
-	parsed, err := strconv.ParseUint(text, 10, 8)
-	if err != nil || parsed > 100 {
-		return fmt.Errorf("%q is not a whole number from 0 to 100", text)
-	}
-	*p = percentLeftValue(100 - parsed)
-	return nil
-}
-
-func (p *percentLeftValue) String() string { return strconv.Itoa(100 - int(*p)) }
+func (p percentLeft) String() string { return strconv.Itoa(100 - *p.to) }

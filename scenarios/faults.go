@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -66,4 +67,7 @@ func (v timedFaults) read(p *parser, n *yaml.Node) {
 		step := &(*v.to)[i]
 		step.Do, step.Shape = faultnames.Resolve(step.Do, step.Shape)
 	}
+	*v.to = slices.DeleteFunc(*v.to, Step.isLeftOut)
 }
+
+func (s Step) isLeftOut() bool { return s.Do == none }

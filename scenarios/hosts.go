@@ -122,8 +122,5 @@ func common(h *cluster.Host) object {
 
 // HostsReference returns the table of fields of hosts files for docs/HOSTS.md.
 func HostsReference() string {
-	var b strings.Builder
-	b.WriteString("| field | value | default | |\n|---|---|---|---|\n")
-	reference(&b, "hosts[].", append(single(new(cluster.Host)), common(new(cluster.Host))...))
-	return b.String()
+	return referenceTable("hosts[].", append(single(new(cluster.Host)), common(new(cluster.Host))...))
 }

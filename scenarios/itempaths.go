@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
@@ -72,5 +73,23 @@ func applySettings(s *Scenario, settings []setting) error {
 			step.Do, step.Shape = faultnames.Vary(before.Shape, step.Do, step.Shape)
 		}
 	}
+	s.Faults.At = slices.DeleteFunc(s.Faults.At, Step.isLeftOut)
+	for _, set := range settings {
+		s.dropDetails(set.path)
+	}
 	return nil
+}
+
+// dropDetails resets the fields that only refine the one with a path, if an axis has turned that off. They would make the cell invalid.
+func (s *Scenario) dropDetails(path string) {
+	switch {
+	case path == "load.fill" && s.Load.Fill == 0:
+		s.Load.FillSizes, s.Load.FillVersions = nil, 0
+	case path == "target.from" && len(s.Target.From) == 0:
+		s.Target.Reveal = false
+	case path == "faults.storm.of" && len(s.Faults.Storm.Of) == 0:
+		s.Faults.Storm = Storm{}
+	case strings.HasPrefix(path, "faults.at") && len(s.Faults.At) == 0:
+		s.Faults.Repeat = Repeat{}
+	}
 }

@@ -71,7 +71,7 @@ func steps(to *[]Step, faults []string) rows[Step] {
 	return rows[Step]{to, Step{For: faultnames.DefaultLength}, "list of steps", "{ t: 20s, do: kill, target: leader, for: 4s }", func(s *Step) object {
 		return object{
 			{"t", "when the fault starts, counted from the start of the load", duration(&s.T)},
-			{"do", "name of the fault", choice{&s.Do, faultnames.WithAliases(faults)}},
+			{"do", "name of the fault; none = leave this step out", choice{&s.Do, faultnames.WithAliases(faults)}},
 			{"target", "members to target: " + targetDoc + "; default: the fault's own", stepTarget{text{&s.Target}}},
 			{"shape", "variant of the fault, or its amount: one-way, 35ms..55ms, slow=20ms (docs/FAULTS.md#your-own-numbers)", text{&s.Shape}},
 			{"on", "event that triggers the fault: new-leader, saved, a Raft message from or to a target, such as Snap, a line in its log, such as log:snapshot, a single file operation, such as call:.snap+3, or for power-loss a file, such as file:.wal (docs/SCHEDULES.md#faults-at-events)", text{&s.On}},
@@ -189,22 +189,14 @@ func (v textList) read(p *parser, n *yaml.Node) {
 		p.problem(n, p.inside()+" must be a list of lines")
 		return
 	}
-	for _, item := range n.Content {
-		if item = resolve(item); p.isScalar(item, "line") {
-			*v.to = append(*v.to, item.Value)
-		}
-	}
+	*v.to = p.scalars(n, "line")
 }
 
 func (v textList) write() *yaml.Node {
 	if len(*v.to) == 0 {
 		return nil
 	}
-	list := &yaml.Node{Kind: yaml.SequenceNode}
-	for _, line := range *v.to {
-		list.Content = append(list.Content, quoted(line))
-	}
-	return list
+	return sequence(*v.to, 0)
 }
 
 func (v textList) form() string { return "list of lines" }

@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -119,5 +121,61 @@ func TestSet(t *testing.T) {
 	}
 	if s.Load.Rate != 2000 || len(s.Load.Workloads) != 2 || s.Target.Version != "3.4" || !s.Target.TLS {
 		t.Errorf("%+v", s)
+	}
+}
+
+// Whatever an axis can turn on, it can turn off, even if the scenario has it on and refines it with other fields.
+func TestAxisTurnsOff(t *testing.T) {
+	const plain = "version: 1\nname: mine\n"
+	for axis, on := range map[string]string{
+		"target.auth-token=none":  "target: { auth-token: jwt }",
+		"target.file-system=none": "target: { file-system: xfs }",
+		"target.tls=false":        "target: { tls: true }",
+		"target.client=":          "target: { client: ./client }",
+		"target.upgrades=none":    "target: { upgrades: [3.6.5] }",
+		"target.from=none":        "target: { from: [snapshot.db], reveal: true }",
+		"sites=none":              "sites: [{ name: east, members: [n1, n2, n3] }]",
+		"load.fill=0":             "load: { fill: 1MB, fill-sizes: 512, fill-versions: 2 }",
+		"load.stages=none":        "load: { stages: [{ for: 1s, rate: 5/s }] }",
+		"faults.random=none":      "faults: { random: [kill:leader] }",
+		"faults.beside=none":      "faults: { beside: [compact] }",
+		"faults.storm.of=none":    "faults: { storm: { of: [kill], t: 2s } }",
+		"faults.at=none":          "faults: { at: [{ t: 1s, do: kill }], repeat: { times: 2, every: 9s } }",
+		"faults.at[0].do=none":    "faults: { at: [{ t: 1s, do: kill }], repeat: { times: 2, every: 9s } }",
+		"abort.on=none":           "abort: { on: violation }",
+		"claims=none":             "claims: [all.p99 < 1s]",
+	} {
+		path, value, _ := strings.Cut(axis, "=")
+		fromFlag := &Matrix{Scenarios: []string{"mine"}, Seeds: []uint64{0}}
+		err := fromFlag.SetAxis(path, []string{value}, Names{})
+		file := fmt.Sprintf("version: 1\nscenarios: [mine]\naxes:\n  %s:\n    - %s\n", path, cmp.Or(value, `""`))
+		fromFile, fileErr := ParseMatrix("m.yaml", []byte(file), Names{})
+		if err := cmp.Or(err, fileErr); err != nil {
+			t.Fatalf("%s: %v", axis, err)
+		}
+		for _, m := range []*Matrix{fromFlag, fromFile} {
+			cells, err := m.CellsWith(func(_ Cell, set func(*Scenario)) (*Scenario, error) {
+				s, err := Parse("mine.yaml", []byte(plain+on), Names{})
+				set(s)
+				return s, cmp.Or(err, s.Validate(Names{}))
+			})
+			if err != nil {
+				t.Errorf("%s: %v", axis, err)
+			} else if got := string(cells[0].Scenario.Brief()); got != plain {
+				t.Errorf("%s leaves:\n%s", axis, got)
+			}
+		}
+	}
+}
+
+// No watchers are not the default number of them, also when a run's scenario is read again.
+func TestNoWatchers(t *testing.T) {
+	s := Default()
+	if err := s.Set("load.watchers", "0", Names{}); err != nil {
+		t.Fatal(err)
+	}
+	again, err := Parse("s.yaml", s.YAML(), Names{})
+	if err != nil || again.Load.Watchers != NoWatchers {
+		t.Errorf("%v:\n%s", err, s.YAML())
 	}
 }

@@ -161,6 +161,16 @@ func itemsOf(n *yaml.Node) []*yaml.Node {
 	return []*yaml.Node{n}
 }
 
+// scalars returns the items of a list. It reports those that aren't single values.
+func (p *parser) scalars(n *yaml.Node, what string) (values []string) {
+	for _, item := range itemsOf(n) {
+		if item = resolve(item); p.isScalar(item, what) {
+			values = append(values, item.Value)
+		}
+	}
+	return values
+}
+
 // each calls f for each key of a mapping. It reports values that aren't mappings, invalid keys, and duplicates.
 func (p *parser) each(n *yaml.Node, f func(key, content *yaml.Node)) {
 	if n.Kind != yaml.MappingNode {

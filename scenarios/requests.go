@@ -3,7 +3,6 @@ package scenarios
 import (
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -35,14 +34,10 @@ func (s *Scenario) requestComplaints() (all []complaint) {
 	if err != nil {
 		return say("%v", err)
 	}
-	var members []history.NodeID
-	for i := range min(s.Target.Nodes, 9) {
-		members = append(members, history.NodeID("n"+strconv.Itoa(i+1)))
-	}
-	clients := map[history.Process]bool{}
+	members, clients := s.memberNames(), map[history.Process]bool{}
 	for i, l := range lines {
 		switch clients[l.Client] = true; {
-		case !slices.Contains(members, l.Node):
+		case !slices.Contains(members, string(l.Node)):
 			return say("request %d goes to the unknown member %q; the cluster has %v", i+1, l.Node, members)
 		case l.At >= s.Load.Duration:
 			return say("request %d is scheduled at %s, and the load lasts only %s (load.duration)", i+1, units.FormatDuration(l.At), units.FormatDuration(s.Load.Duration))

@@ -67,10 +67,13 @@ type Target struct {
 }
 
 // Fronted reports whether there are proxies of the store's own between clients and members.
-func (t *Target) Fronted() bool { return t.Front != "" && t.Front != noFront }
+func (t *Target) Fronted() bool { return t.Front != "" && t.Front != none }
 
-// noFront says the same as an empty Target.Front, so that a flag can turn off a file's proxies.
-const noFront = "none"
+// none is the value with which a flag or an axis turns off what a scenario has turned on.
+const none = "none"
+
+// NoWatchers is the value of Load.Watchers for a benchmark without watchers. Files and flags write it as 0.
+const NoWatchers = -1
 
 // Load describes what the clients do.
 type Load struct {
@@ -105,7 +108,7 @@ type Load struct {
 	Limit          int           // maximum number of pairs that a range returns; 0 = the workload's default
 	RWRatio        float64       // reads per write in benchmarks that mix them; 0 = the workload's default
 	TxnOps         int           // operations per transaction in a benchmark; 0 = the workload's default
-	Watchers       int           // of a benchmark, spread over the members; 0 = one for each member
+	Watchers       int           // of a benchmark, spread over the members; 0 = one for each member; see NoWatchers
 	Streams        int           // that these watchers share; 0 = each has its own
 	Events         int           // on which each watcher of the workload watch-get catches up; 0 = the workload's default
 	TxnReadPercent int           // share of a software transaction's keys that it only reads
@@ -191,7 +194,7 @@ func stepNames(faults []string) []string {
 	if len(faults) == 0 { // any
 		return nil
 	}
-	return append(slices.Clip(faults), commandFault, faultnames.Checkpoint, faultnames.Burst)
+	return append(slices.Clip(faults), commandFault, faultnames.Checkpoint, faultnames.Burst, none)
 }
 
 // String returns the step in the form of the --fault flag: "partition:leader:isolate@20s+4s".

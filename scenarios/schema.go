@@ -83,10 +83,12 @@ func words(allowed []string) schema {
 }
 
 // Reference returns the table of fields for docs/reference/scenario-files.md.
-func Reference(names Names) string {
+func Reference(names Names) string { return referenceTable("", table(Default(), names)) }
+
+func referenceTable(prefix string, o object) string {
 	var b strings.Builder
 	b.WriteString("| field | value | default | |\n|---|---|---|---|\n")
-	reference(&b, "", table(Default(), names))
+	reference(&b, prefix, o)
 	return b.String()
 }
 
@@ -113,9 +115,5 @@ func shown(v value) string {
 	if n == nil || n.Value == "" && len(n.Content) == 0 {
 		return ""
 	}
-	var parts []string
-	for _, c := range n.Content {
-		parts = append(parts, c.Value)
-	}
-	return "`" + n.Value + strings.Join(parts, ", ") + "`"
+	return "`" + oneLine(n) + "`"
 }

@@ -31,6 +31,7 @@ func (f *field) set(path, text string) (*yaml.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	n = f.expandNone(n)
 	p := newParser("value", "", []byte(text))
 	p.path = []string{path}
 	f.value.read(p, n)
@@ -44,6 +45,14 @@ func (f *field) set(path, text string) (*yaml.Node, error) {
 		what += "\n   allowed: " + strings.Join(first.Allowed, ", ")
 	}
 	return nil, errors.New(what)
+}
+
+// expandNone replaces none with the empty list if the field is a list. An empty list of checks would mean all of them, so that is excepted.
+func (f *field) expandNone(n *yaml.Node) *yaml.Node {
+	if written(n) == none && strings.HasPrefix(f.value.form(), "list of ") && f.name != "checks" {
+		return &yaml.Node{Kind: yaml.SequenceNode}
+	}
+	return n
 }
 
 // node returns the YAML form of a value given as text.

@@ -95,11 +95,7 @@ func (s *Scenario) siteComplaints() (all []complaint) {
 
 // checkPlaces says which members aren't in exactly one site.
 func (s *Scenario) checkPlaces(say func(format string, args ...any)) {
-	var members []string
-	for i := range min(s.Target.Nodes, 9) {
-		members = append(members, fmt.Sprint("n", i+1))
-	}
-	place := map[string]string{}
+	members, place := s.memberNames(), map[string]string{}
 	for _, site := range s.Sites {
 		for _, m := range site.Members {
 			switch {
@@ -114,6 +110,13 @@ func (s *Scenario) checkPlaces(say func(format string, args ...any)) {
 	if left := slices.DeleteFunc(members, func(m string) bool { return place[m] != "" }); len(left) > 0 {
 		say("every member needs a site, but no site lists %s", strings.Join(left, ", "))
 	}
+}
+
+func (s *Scenario) memberNames() (names []string) {
+	for i := range min(s.Target.Nodes, 9) {
+		names = append(names, fmt.Sprint("n", i+1))
+	}
+	return names
 }
 
 func (s *Scenario) siteNames() (names []string) {

@@ -240,10 +240,7 @@ func probeTable(p *target.Probe) object {
 // their placeholders.
 func TargetReference() string {
 	var b strings.Builder
-	b.WriteString("| field | value | default | |\n|---|---|---|---|\n")
-	s := newStore()
-	version := Version
-	reference(&b, "", storeTable(s, &version, Names{}))
+	b.WriteString(referenceTable("", storeTable(newStore(), new(Version), Names{})))
 	b.WriteString("\n| placeholder | value |\n|---|---|\n")
 	for _, p := range slices.Concat(target.Placeholders, target.PeerPlaceholders) {
 		fmt.Fprintf(&b, "| `{%s}` | %s |\n", p.Name, p.Doc)
@@ -262,19 +259,9 @@ func (v wordsOf) read(p *parser, n *yaml.Node) {
 		p.problem(n, p.inside()+" must be a list of words: [python3, \"{here}/server.py\", \"{port}\"]")
 		return
 	}
-	*v.to = nil
-	v.addWords(p, n)
+	*v.to = p.scalars(n, "word")
 	if len(*v.to) > 0 && (*v.to)[0] == "" {
 		p.problem(n, p.inside()+": the name of the program is empty")
-	}
-}
-
-// addWords appends the items of a list.
-func (v wordsOf) addWords(p *parser, list *yaml.Node) {
-	for _, item := range itemsOf(list) {
-		if item = resolve(item); p.isScalar(item, "word") {
-			*v.to = append(*v.to, item.Value)
-		}
 	}
 }
 
@@ -288,8 +275,7 @@ func (v argumentsOf) read(p *parser, n *yaml.Node) {
 		p.problem(n, p.inside()+" must be a list of words, without the program: [--id, \"{id}\", \"{data}\"]")
 		return
 	}
-	*v.to = []string{}
-	v.addWords(p, n)
+	*v.to = append([]string{}, p.scalars(n, "word")...) // nil would mean that the field isn't set
 }
 
 // storeSettings maps the names of settings to their values. Their order counts.
@@ -309,13 +295,7 @@ func (v storeSettings) read(p *parser, n *yaml.Node) {
 				p.problem(content, p.inside()+" must be a list of values, with the default first: [8192, 20]")
 				return
 			}
-			setting := target.Setting{Name: key.Value}
-			for _, item := range content.Content {
-				if item = resolve(item); p.isScalar(item, "value") {
-					setting.Values = append(setting.Values, item.Value)
-				}
-			}
-			*v.to = append(*v.to, setting)
+			*v.to = append(*v.to, target.Setting{Name: key.Value, Values: p.scalars(content, "value")})
 		})
 	})
 }

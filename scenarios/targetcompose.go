@@ -44,10 +44,7 @@ func (composeOf) form() string { return "file, or fields" }
 // oneOrMore is a list of words, which needs no brackets if it only has one.
 type oneOrMore wordsOf
 
-func (v oneOrMore) read(p *parser, n *yaml.Node) {
-	*v.to = nil
-	wordsOf(v).addWords(p, n)
-}
+func (v oneOrMore) read(p *parser, n *yaml.Node) { *v.to = p.scalars(n, "word") }
 
 func (v oneOrMore) form() string { return wordsOf(v).form() }
 

@@ -90,6 +90,14 @@ func quoted(text string) *yaml.Node {
 	return n
 }
 
+func sequence(texts []string, style yaml.Style) *yaml.Node {
+	n := &yaml.Node{Kind: yaml.SequenceNode, Style: style}
+	for _, text := range texts {
+		n.Content = append(n.Content, quoted(text))
+	}
+	return n
+}
+
 // text is any text; empty = not set.
 type text struct{ to *string }
 
@@ -154,6 +162,20 @@ func (v choice) form() string {
 		return "name"
 	}
 	return strings.Join(v.allowed, " or ")
+}
+
+// switchable is a choice that none turns off. The field is then empty, as if it had never been set.
+type switchable struct{ choice }
+
+func choiceOrNone(to *string, words ...string) switchable {
+	return switchable{choice{to, append(words, none)}}
+}
+
+func (v switchable) read(p *parser, n *yaml.Node) {
+	v.choice.read(p, n)
+	if *v.to == none {
+		*v.to = ""
+	}
 }
 
 // boolean is true or false.
@@ -225,27 +247,33 @@ func rate(to *units.Rate) quantity { return quantity{to, "rate", `^[0-9.]+[kM]?(
 
 func count(to *units.Count) quantity { return quantity{to, "count", `^[0-9]+n?(\.\.[0-9]+)?$`, true} }
 
-func integer(to *int) quantity { return quantity{(*integerValue)(to), "number", `^[0-9]+$`, true} }
+func integer(to *int) quantity { return number(whole[int]{to, math.MaxInt32}) }
+
+func seed(to *uint64) quantity { return number(whole[uint64]{to, math.MaxUint64}) }
+
+func number(to settable) quantity { return quantity{to, "number", `^[0-9]+$`, true} }
 
 func ratio(to *float64) quantity { return quantity{(*ratioValue)(to), "ratio", `^[0-9.]+$`, true} }
 
-func seed(to *uint64) quantity { return quantity{(*seedValue)(to), "number", `^[0-9]+$`, true} }
+// whole is an integer from 0 up to a limit.
+type whole[T int | uint64] struct {
+	to   *T
+	most uint64
+}
 
-type integerValue int
-
-func (i *integerValue) Set(text string) error {
-	parsed, err := strconv.ParseUint(text, 10, 31)
-	if errors.Is(err, strconv.ErrRange) {
-		return fmt.Errorf("%q is too large: at most %d", text, 1<<31-1)
+func (v whole[T]) Set(text string) error {
+	parsed, err := strconv.ParseUint(text, 10, 64)
+	if errors.Is(err, strconv.ErrRange) || parsed > v.most {
+		return fmt.Errorf("%q is too large: at most %d", text, v.most)
 	}
 	if err != nil {
 		return fmt.Errorf("%q is not a non-negative integer", text)
 	}
-	*i = integerValue(parsed)
+	*v.to = T(parsed)
 	return nil
 }
 
-func (i *integerValue) String() string { return strconv.Itoa(int(*i)) }
+func (v whole[T]) String() string { return fmt.Sprint(*v.to) }
 
 type ratioValue float64
 
@@ -262,22 +290,6 @@ func (r *ratioValue) Set(text string) error {
 }
 
 func (r *ratioValue) String() string { return strconv.FormatFloat(float64(*r), 'f', -1, 64) }
-
-type seedValue uint64
-
-func (s *seedValue) Set(text string) error {
-	parsed, err := strconv.ParseUint(text, 10, 64)
-	if errors.Is(err, strconv.ErrRange) {
-		return fmt.Errorf("%q is too large: at most %d", text, uint64(math.MaxUint64))
-	}
-	if err != nil {
-		return fmt.Errorf("%q is not a seed: expected a non-negative integer", text)
-	}
-	*s = seedValue(parsed)
-	return nil
-}
-
-func (s *seedValue) String() string { return strconv.FormatUint(uint64(*s), 10) }
 
 // wordList is a list of known words. A single word counts as a list.
 type wordList struct {
@@ -302,13 +314,7 @@ func (v wordList) read(p *parser, n *yaml.Node) {
 	}
 }
 
-func (v wordList) write() *yaml.Node {
-	n := &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle}
-	for _, word := range *v.to {
-		n.Content = append(n.Content, quoted(word))
-	}
-	return n
-}
+func (v wordList) write() *yaml.Node { return sequence(*v.to, yaml.FlowStyle) }
 
 func (v wordList) form() string { return "list of names" }
 

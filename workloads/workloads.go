@@ -94,7 +94,7 @@ type Params struct {
 	Distribution   string  // of the keys: "zipf" or "latest"; anything else is uniform (bench)
 	FirstPage      bool    // ranges ask for all keys, up to the limit (ranges, txn-mixed)
 	Compressible   bool    // values are filled up with one letter
-	Watchers       int     // on all members together; 0 = the watches of Workload.Watches on each member (bench)
+	Watchers       int     // on all members together; 0 = the watches of Workload.Watches on each member; negative = none (bench)
 	Streams        int     // that those watchers share; 0 = each has its own
 	Events         int     // that Setup makes for the watchers to catch up on (watch-get)
 	// CaughtUp reports whether they have done so; nil = they never will.

@@ -185,7 +185,7 @@ func (b *benchmarkCommand) derive(cmd *cobra.Command, l *scenarios.Load) {
 		}
 		l.Watchers = max(l.Streams, 1) * int(each)
 	} else if !cmd.Flags().Changed("streams") {
-		l.Streams = min(l.Streams, l.Watchers)
+		l.Streams = min(l.Streams, max(0, l.Watchers))
 	}
 	if l.FirstPage && l.Limit == 0 {
 		l.Limit = l.Keys.KeySpace

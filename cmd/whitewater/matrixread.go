@@ -24,7 +24,7 @@ func addAxes(cmd *cobra.Command) *axisFlags {
 	f := &axisFlags{
 		cmd:   cmd,
 		etcd:  cmd.Flags().StringSlice("etcd", nil, "etcd releases to compare, like --axis target.etcd=…; lets you name scenarios instead of FILE"),
-		axes:  cmd.Flags().StringArray("axis", nil, "vary a field, such as target.nodes=3,5; may be repeated; lets you name scenarios instead of FILE"),
+		axes:  cmd.Flags().StringArray("axis", nil, "vary a field, such as target.nodes=3,5 or faults.random=none,kill; may be repeated; lets you name scenarios instead of FILE"),
 		seeds: cmd.Flags().Int("seeds", 0, "number of runs of each combination; default: the file's seeds, or 1"),
 	}
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
@@ -52,15 +52,14 @@ func (f *axisFlags) read(args []string) (*scenarios.Matrix, error) {
 	var paths []string
 	for _, axis := range *f.axes {
 		path, list, _ := strings.Cut(axis, "=")
-		values := strings.Split(list, ",")
-		if slices.Contains(values, "") {
+		if list == "" {
 			return nil, fmt.Errorf("--axis %s: expected FIELD=VALUE,VALUE, such as target.nodes=3,5", axis)
 		}
 		if slices.Contains(paths, path) || path == "target.etcd" && len(*f.etcd) > 0 {
 			return nil, fmt.Errorf("--axis %s: another flag already sets %s; list all values in one flag", axis, path)
 		}
 		paths = append(paths, path)
-		if err := m.SetAxis(path, values, names()); err != nil {
+		if err := m.SetAxis(path, strings.Split(list, ","), names()); err != nil {
 			return nil, fmt.Errorf("--axis %s: %w", axis, err)
 		}
 	}

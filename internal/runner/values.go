@@ -16,8 +16,9 @@ import (
 )
 
 // Apply sets the flag's field. Claims, stages, faults at fixed times, and the server's flags are added to the scenario's.
+// With none, a list is emptied instead.
 func (f Flag) Apply(s *scenarios.Scenario, text string, names scenarios.Names) error {
-	if f.set != nil {
+	if f.set != nil && (text != "none" || f.Path == "faults.random") { // --nemesis none removes other faults, too
 		return f.set(s, text)
 	}
 	return s.Set(f.Path, text, names)

@@ -149,12 +149,12 @@ func KeySpace(loads []Load) (keys int) {
 	return keys
 }
 
-// HasWatchers reports whether a load is a benchmark that says how many watchers it has.
-func HasWatchers(l Load) bool { return l.Params.Watchers > 0 && l.Workload.Takes("load.watchers") }
+// HasWatchers reports whether a load is a benchmark that says how many watchers it has, even if that is none.
+func HasWatchers(l Load) bool { return l.Params.Watchers != 0 && l.Workload.Takes("load.watchers") }
 
 // Streams is the number of connections of a benchmark's watchers.
 func Streams(l Load) int {
-	if !HasWatchers(l) {
+	if !HasWatchers(l) || l.Params.Watchers < 0 {
 		return 0
 	}
 	return cmp.Or(l.Params.Streams, l.Params.Watchers)

@@ -47,8 +47,8 @@ func selected(root, ref string) ([]string, error) {
 		path, value, _ := strings.Cut(term, "=")
 		spellings, s := []string{value}, scenarios.Default()
 		invalid := s.Set(path, value, scenarios.Names{})
-		if usual, ok := s.Settings()[path]; ok && invalid == nil {
-			spellings = append(spellings, usual) // 1000ms is stored as 1s
+		if invalid == nil {
+			spellings = append(spellings, s.Settings()[path]) // 1000ms is stored as 1s, and none isn't stored
 		}
 		others := map[string]bool{}
 		folders = slices.DeleteFunc(folders, func(folder string) bool {
