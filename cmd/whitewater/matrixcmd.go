@@ -117,7 +117,7 @@ func matrixRun(a *app) *cobra.Command {
 		Long: "Run all cells of a matrix, one after the other, so that they don't disturb each other's measurements. Scenarios whose\n" +
 			"last stored run did not pass come first. Cells that the budget doesn't reach are reported as unknown. With --simulate, each\n" +
 			"CPU runs a cell.\n\n" +
-			"The result has the throughput, latency, errors, recovery, and claimed metrics of each combination. An HTML page below\n" +
+			"The result has the tables of a single run, with a column for each setting that varies. An HTML page below\n" +
 			"--store plots them, and --json has all metrics. To test a difference for significance, use six seeds, and then\n" +
 			"`whitewater compare FIELD=VALUE FIELD=OTHER`.\n\n" +
 			"--axis and --etcd need no file: without one, they run the named scenarios (default: " + scenarios.DefaultName + ").",

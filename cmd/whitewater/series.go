@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
 // series runs a list of jobs, and presents its result as present does that of one run.
@@ -30,6 +31,7 @@ func (a *app) series(parent context.Context, r *running, s *series.Series, budge
 	return a.campaign(parent, r, func(ctx context.Context, c campaign.Campaign, _ *interrupts) error {
 		c.Budget, s.Allow, s.Again = budget, *r.out.allow, followup.CallWith(followup.WithoutFlag(a.args, "--budget"))
 		s.Gaps = distinct.Append(r.untested.all(), s.Gaps...)
+		s.Width = terminal.Detect(a.out, r.out.color.value, a.getenv).Width
 		r.useAllProcessors(&c)
 		o, err := c.Conduct(ctx, s)
 		if err != nil {

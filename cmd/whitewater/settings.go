@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // tellApart gives each run the settings in which the runs of its scenario differ.
@@ -52,18 +53,23 @@ func brieflySet(settings map[string]string) string {
 	return strings.TrimSpace(text)
 }
 
-// comparing returns the command that compares the first cell of a matrix with its neighbor on an axis, or "" if it has none.
+// comparing returns the command that compares the first cell of a matrix with its neighbor on an axis, or "" if it has none. It only names
+// a fixed setting if that excludes earlier runs.
 func comparing(cells []scenarios.Cell, root string) string {
 	var all []map[string]string
 	for _, c := range cells {
 		all = append(all, c.Scenario.Settings())
 	}
+	earlier, _ := store.List(root) // the run reports a store that can't be read
+	for _, run := range earlier {
+		if len(cells) > 0 && run.Scenario == cells[0].Scenario.Name {
+			all = append(all, pairedruns.SettingsOf(run.Path))
+		}
+	}
 	differing := compare.Varying(all)
 	side := func(c scenarios.Cell) string {
 		settings, text := c.Scenario.Settings(), "name="+c.Scenario.Name
-		paths := slices.AppendSeq(slices.Clone(differing), maps.Keys(settings))
-		slices.Sort(paths)
-		for _, path := range slices.Compact(paths) {
+		for _, path := range differing {
 			if path != "name" && setByAxis(c, path) {
 				text += "," + path + "=" + settings[path]
 			}

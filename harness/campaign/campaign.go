@@ -105,7 +105,7 @@ func (c Campaign) Conduct(ctx context.Context, s Strategy) (Outcome, error) {
 		if busy == 0 {
 			o, err := s.Conclude(c.signal())
 			if len(o.Table) > 0 {
-				o.scope = measured.text()
+				o.scope = measured.lines()
 			}
 			return o, err
 		}

@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -33,16 +32,15 @@ func (s *scope) add(sum *reports.Summary) {
 	}
 }
 
-// text returns the lines that stand above the table.
-func (s *scope) text() string {
-	var b strings.Builder
+// lines returns what stands above the table, with an empty line at the end.
+func (s *scope) lines() (lines [][]string) {
 	for _, name := range sharedLines {
 		if parts := s.shared[name]; len(parts) > 0 {
-			fmt.Fprintf(&b, "%-8s %s\n", name, strings.Join(parts, " · "))
+			lines = append(lines, []string{name, strings.Join(parts, " · ")})
 		}
 	}
-	if b.Len() == 0 {
-		return ""
+	if lines == nil {
+		return nil
 	}
-	return fmt.Sprintf("%s%-8s %s operations in all\n\n", b.String(), "ran", claims.Thousands(s.operations))
+	return append(lines, []string{"ran", claims.Thousands(s.operations) + " operations in all\n"})
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -59,9 +60,7 @@ func plotAlongAxis(t figures.Table, metrics []string) *axisPlots {
 	p.otherAxes = slices.DeleteFunc(slices.Clone(t.Axes), func(axis string) bool { return axis == p.Axis })
 	var series []string
 	for _, g := range t.Groups {
-		if name := g.Label(p.otherAxes); !slices.Contains(series, name) {
-			series = append(series, name)
-		}
+		series = distinct.Append(series, g.Label(p.otherAxes))
 	}
 	p.Key = newChartKey(series)
 	labels := distinctParts(storeNames(p.values))

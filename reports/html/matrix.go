@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -25,8 +26,9 @@ type Matrix struct {
 	Cells []MatrixCell
 	// Untested says what the store or the machine didn't allow, with the reasons.
 	Untested []string
-	Figures  figures.Table // its groups refer to Cells by index
-	Caveats  []string      // about the figures
+	Figures  figures.Table  // its groups refer to Cells by index
+	Tables   []figures.Grid // of those figures
+	Caveats  []string       // about the figures
 }
 
 // MatrixCell is one cell of a matrix, with its run if there is one.
@@ -48,23 +50,13 @@ type matrix struct {
 	Measured      *matrixFigures // nil = there are no figures
 	Facts         []fact
 	Failing       []*matrixRow
-	MoreFailing   int // that are in the table alone
-	Seeds         []uint64
-	Grid          []gridRow
-	Releases      *releaseTable // in place of the grid, if releases are compared
-	Rows          []*matrixRow  // the worst first
+	MoreFailing   int          // that are in the table alone
+	Rows          []*matrixRow // the worst first
 }
 
 type matrixRow struct {
 	Name, Scenario, Seed, Verdict, Result, Tone, Ops, Faults, Took, Reason, Report, Repro string
 	Values                                                                                []string // in the order of the axes
-}
-
-// gridRow is one combination of settings: by seed, what became of it.
-type gridRow struct {
-	Scenario string
-	Settings []string // "target.nodes=3"
-	Slots    [][]*matrixRow
 }
 
 // failingShown limits the cells that are described in detail; the table has all of them.
@@ -86,20 +78,16 @@ func WriteMatrix(w io.Writer, m Matrix, folder string) error {
 	if more := len(page.Failing) - failingShown; more > 0 {
 		page.Failing, page.MoreFailing = page.Failing[:failingShown], more
 	}
-	page.Seeds, page.Grid = m.grid(page.Rows)
-	page.Releases = m.releases(page.Rows)
 	return write(w, "matrix.gohtml", "", page, []byte("null"), "figures.css")
 }
 
-// axes are the columns of settings.
+// axes are the columns of settings. Those that all cells share are shown once, above the tables.
 func axes(m Matrix) []string {
-	var extra []string
+	all := slices.Clone(m.Axes)
 	for _, c := range m.Cells {
-		extra = slices.AppendSeq(extra, maps.Keys(c.Settings))
+		all = distinct.Append(all, slices.Sorted(maps.Keys(c.Settings))...)
 	}
-	extra = slices.DeleteFunc(extra, func(path string) bool { return slices.Contains(m.Axes, path) })
-	slices.Sort(extra)
-	return slices.Concat(m.Axes, slices.Compact(extra))
+	return slices.DeleteFunc(all, func(path string) bool { return strings.Contains(" "+m.Figures.Fixed, " "+path+"=") })
 }
 
 // worstFirst orders cells as their exit codes outrank each other; what was not begun comes after what ended unknown.
@@ -163,39 +151,4 @@ func address(folder, file string) string {
 		return ""
 	}
 	return (&url.URL{Path: filepath.ToSlash(way)}).String()
-}
-
-// grid lays the cells out: a row for each combination of settings, a column for each seed.
-func (m Matrix) grid(rows []*matrixRow) ([]uint64, []gridRow) {
-	var seeds []uint64
-	for _, c := range m.Cells {
-		seeds = append(seeds, c.Seed)
-	}
-	slices.Sort(seeds)
-	seeds = slices.Compact(seeds)
-	var all []gridRow
-	at := map[string]int{}
-	for i, c := range m.Cells {
-		key, row := m.combination(c, "")
-		n, known := at[key]
-		if !known {
-			n, at[key] = len(all), len(all)
-			row.Slots = make([][]*matrixRow, len(seeds))
-			all = append(all, row)
-		}
-		column, _ := slices.BinarySearch(seeds, c.Seed)
-		all[n].Slots[column] = append(all[n].Slots[column], rows[i])
-	}
-	return seeds, all
-}
-
-// combination returns the scenario of a cell with its settings, except that of one axis. The row has no slots.
-func (m Matrix) combination(c MatrixCell, except string) (key string, row gridRow) {
-	row.Scenario = c.Scenario
-	for _, path := range m.Axes {
-		if value, set := c.Settings[path]; set && path != except {
-			row.Settings = append(row.Settings, path+"="+value)
-		}
-	}
-	return strings.Join(append([]string{c.Scenario}, row.Settings...), "\x00"), row
 }

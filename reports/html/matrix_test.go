@@ -11,8 +11,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/html"
-	"github.com/whitewater-kv/whitewater/reports/internal/example"
-	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -72,9 +70,9 @@ func TestMatrix(t *testing.T) {
 	first := m.Cells[0].Name
 	text := matrixPage(t, m, "runs")
 	for want, n := range map[string]int{
-		">VIOLATION<": 4, ">CLAIM MISSED<": 3, ">NOT BEGUN<": 6, ">ENVIRONMENT<": 3, // banner, told at length, grid, cells
-		`<article class="example">`: 4, "<th>load.rate</th>": 1, `<span class="dim">load.rate=200</span>`: 1, `<span data-zh="种子">seed</span> 3</th>`: 1,
-		`href="register-chaos/20261122T061503Z-7f33/report.html"`: 3, "<code>whitewater replay 20261122T061503Z-7f33</code>": 2,
+		">VIOLATION<": 3, ">CLAIM MISSED<": 2, ">NOT BEGUN<": 3, ">ENVIRONMENT<": 2, // banner, told at length, cells
+		`<article class="example">`: 4, "<th>load.rate</th>": 1,
+		`href="register-chaos/20261122T061503Z-7f33/report.html"`: 2, "<code>whitewater replay 20261122T061503Z-7f33</code>": 2,
 		"launch n2: port 2379 is taken": 1, "24,012": 7, ">168,084<": 1, "8m24s": 1, "<script": 4,
 	} {
 		if got := strings.Count(text, want); got != n {
@@ -132,35 +130,5 @@ func TestMatrixExtremes(t *testing.T) {
 	text := matrixPage(t, m, "runs")
 	if strings.Count(text, "<article") != 50 || !strings.Contains(text, "10 more cells") || strings.Count(text, "<code>") != 110 {
 		t.Error("not fifty told at length and ten counted")
-	}
-}
-
-// Releases are compared in one table, by their numbers, with the median latencies of each run.
-func TestMatrixReleases(t *testing.T) {
-	m := html.Matrix{What: "matrix releases", Tally: "2 of 4 passed, exit 1", Exit: summary.ExitViolation, Axes: []string{"target.nodes", "target.etcd"}}
-	for _, release := range []string{"3.5.12", "3.5.2", "3.4.3"} {
-		c := cell("calm", "3", "", 1, summary.ExitPass, "every check passed")
-		c.Settings = map[string]string{"target.nodes": "3", "target.etcd": release}
-		c.Run.Latency = latency.Measure(example.Run(example.Options{Seed: 1, Length: 4 * time.Second}))
-		m.Cells = append(m.Cells, c)
-	}
-	m.Cells[1].Exit = summary.ExitViolation
-	m.Cells = append(m.Cells, html.MatrixCell{Name: "kv", Scenario: "kv", Settings: map[string]string{"target.etcd": "3.4.3"}, Seed: 1, Exit: summary.ExitUnknown})
-	text := matrixPage(t, m, "runs")
-	table := text[strings.Index(text, `<table class="releases">`):]
-	table = table[:strings.Index(table, "</table>")]
-	at := 0
-	for _, want := range []string{
-		`<th colspan="3">calm <span class="dim">target.nodes=3</span></th>`, `<th colspan="3">kv</th>`,
-		">3.4.3 ", ">PASS<", " ms</td>", ">NOT BEGUN<", ">3.5.2 ", `href="calm/20261122T061501Z-7f33/report.html">`, ">VIOLATION<", ">3.5.12 ",
-	} {
-		next := strings.Index(table[at:], want)
-		if next < 0 {
-			t.Fatalf("%q is missing after\n%s", want, table[:at])
-		}
-		at += next
-	}
-	if strings.Contains(text, `class="grid"`) {
-		t.Error("the page has both tables")
 	}
 }

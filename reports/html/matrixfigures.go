@@ -13,7 +13,7 @@ import (
 
 // matrixFigures is the part of a matrix's page that shows what was measured.
 type matrixFigures struct {
-	Metrics  []string
+	Legend   []string
 	Plots    *axisPlots // nil = there is nothing to compare
 	Curves   []curveChart
 	CurveKey chartKey
@@ -36,8 +36,7 @@ func seriesClass(n int) string { return fmt.Sprintf("series series%d", n) }
 
 // measured returns nil if the matrix has no figures. The cells must still be in the order to which m.Figures refers.
 func (m Matrix) measured() *matrixFigures {
-	metrics := m.Figures.Metrics("members.cpu_per_op", "members.memory.max")
-	if len(metrics) == 0 {
+	if len(m.Tables) == 0 {
 		return nil
 	}
 	var names []string
@@ -45,7 +44,10 @@ func (m Matrix) measured() *matrixFigures {
 		names = append(names, g.Name)
 	}
 	key := newChartKey(names)
-	return &matrixFigures{Metrics: metrics, Plots: plotAlongAxis(m.Figures, metrics), Curves: m.overlays(m.Figures.Groups[:len(key.Names)]), CurveKey: key}
+	return &matrixFigures{
+		Legend: figures.Legend(m.Tables), Plots: plotAlongAxis(m.Figures, m.Figures.Metrics()),
+		Curves: m.overlays(m.Figures.Groups[:len(key.Names)]), CurveKey: key,
+	}
 }
 
 // overlays draws a chart for each operation, with the latency distribution of each group. It pools the runs of a group.

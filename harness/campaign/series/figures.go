@@ -3,6 +3,7 @@ package series
 import (
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -10,12 +11,12 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // measurements are the figures of a repetition or a matrix, with the caveats that a reader needs beside them.
 type measurements struct {
 	table   figures.Table
+	grids   []figures.Grid
 	caveats []string
 }
 
@@ -24,28 +25,28 @@ func (s *Series) measure() *measurements {
 	if s.measured != nil {
 		return s.measured
 	}
+	var axes []string
+	var cells []figures.Cell
+	var results []campaign.Result // of each cell
+	if s.Page != nil {
+		axes, results = s.Page.axisPaths(), s.Page.results(s)
+		for _, c := range s.Page.Cells {
+			cells = append(cells, figures.Cell{Scenario: c.Scenario.Name, Settings: c.Settings})
+		}
+	} else if s.repeats {
+		cells, results = slices.Repeat([]figures.Cell{{Scenario: s.What}}, len(s.results)), s.results
+	}
 	var runs []compare.Run
-	documents := map[*scenarios.Scenario]figures.Run{}
-	for _, r := range s.results {
-		if (s.repeats || s.Page != nil) && hasFigures(r.Summary) {
+	summaries := make([]*summary.Summary, len(cells))
+	for i, r := range results {
+		if hasFigures(r.Summary) {
 			document := r.Summary.Document()
-			documents[r.Scenario] = &document
+			cells[i].Run, summaries[i] = &document, r.Summary
 			runs = append(runs, compare.Run{Document: document, Settings: r.Scenario.Settings()})
 		}
 	}
-	var axes []string
-	var cells []figures.Cell
-	if s.Page == nil {
-		for _, r := range s.results {
-			cells = append(cells, figures.Cell{Scenario: s.What, Run: documents[r.Scenario]})
-		}
-	} else {
-		axes = s.Page.axisPaths()
-		for _, c := range s.Page.Cells {
-			cells = append(cells, figures.Cell{Scenario: c.Scenario.Name, Settings: c.Settings, Run: documents[c.Scenario]})
-		}
-	}
-	s.measured = &measurements{figures.New(axes, cells), compare.Caveats(runs)}
+	table := figures.New(axes, cells)
+	s.measured = &measurements{table, compare.Tables(table, summaries), compare.Caveats(runs)}
 	return s.measured
 }
 
@@ -55,17 +56,24 @@ func hasFigures(run *summary.Summary) bool {
 	return run != nil && run.Measured() && !run.Meta.Programmed() && slices.Contains(verdicts, run.Exit)
 }
 
-func (m *measurements) text() string {
-	text := m.table.Text()
-	for _, caveat := range m.caveats {
-		text += "warning  " + escape.Terminal(caveat) + "\n"
+func (m *measurements) text(width int) (text string) {
+	for _, g := range m.grids {
+		text += g.Text(width)
+	}
+	for _, note := range figures.Legend(m.grids) {
+		text += note + "\n"
 	}
 	return text
 }
 
 // markdown leaves at least half of a step summary to the list of runs.
-func (m *measurements) markdown() string {
-	text := m.table.Markdown(ci.MarkdownBytes / 3)
+func (m *measurements) markdown() (text string) {
+	for _, g := range m.grids {
+		text += g.Markdown(ci.MarkdownBytes/3 - len(text))
+	}
+	for _, note := range figures.Legend(m.grids) {
+		text += escape.Markdown(note) + "\n\n"
+	}
 	for _, caveat := range m.caveats {
 		text += "Warning: " + escape.Markdown(summary.Clip(caveat, 600)) + "\n\n"
 	}

@@ -1,9 +1,12 @@
 package series
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	stdhtml "html"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +15,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -58,15 +63,26 @@ func finished(t *testing.T, s *Series, runs ...*reports.Summary) *Series {
 	return s
 }
 
+func calm(seed uint64) *scenarios.Scenario {
+	s := scenarios.Default()
+	s.Name, s.Seed = "calm", seed
+	return s
+}
+
 func repeatAndMatrix(t *testing.T, stated []claims.Claim) []*Series {
 	runs := []*reports.Summary{faultTrial(4*time.Millisecond, stated), faultTrial(time.Millisecond, stated), faultTrial(2*time.Millisecond, stated)}
-	page := &Page{}
+	for i, run := range runs {
+		run.Meta.Seed = uint64(i + 1)
+	}
+	page := &Page{File: "m.yaml"}
 	for i := range 2 * len(runs) {
-		settings := map[string]string{"target.nodes": fmt.Sprint(3 + i/len(runs))}
-		page.Cells = append(page.Cells, scenarios.Cell{Scenario: scenarios.Default(), Settings: settings})
+		settings := map[string]string{"target.nodes": fmt.Sprint(3 + i/len(runs)), "load.rate": "200/s"}
+		s := calm(uint64(1 + i%len(runs)))
+		name := fmt.Sprintf("calm load.rate=200/s target.nodes=%s seed=%d", settings["target.nodes"], s.Seed)
+		page.Cells = append(page.Cells, scenarios.Cell{Name: name, Scenario: s, Settings: settings})
 	}
 	return []*Series{
-		finished(t, Repeat(campaign.Job{Scenario: scenarios.Default()}, len(runs)), runs...),
+		finished(t, Repeat(campaign.Job{Scenario: calm(1)}, len(runs)), runs...),
 		finished(t, Matrix(page, page.Cells), runs...),
 	}
 }
@@ -77,6 +93,24 @@ func exported(t *testing.T, s *Series, format string) string {
 		t.Fatal(err)
 	}
 	return out.String()
+}
+
+// The repetition has no terminal, and the matrix a narrow one.
+func TestLayout(t *testing.T) {
+	all := repeatAndMatrix(t, nil)
+	all[1].Width = 80
+	for name, s := range map[string]*Series{"repeat.txt": all[0], "matrix-80.txt": all[1]} {
+		var text strings.Builder
+		o := campaign.Outcome{Width: s.Width, Table: s.table(), Text: s.text()}
+		path, err := filepath.Join("testdata", name), o.Write(&text, "text")
+		if tier.Updating() {
+			err = os.WriteFile(path, []byte(text.String()), 0o644)
+		}
+		want, unread := os.ReadFile(path)
+		if err != nil || unread != nil || text.String() != string(want) || figures.IsWider(text.String(), cmp.Or(s.Width, logWidth)) {
+			t.Errorf("%s differs, or is too wide (make golden rewrites it): %v, %v\n%s", path, err, unread, &text)
+		}
+	}
 }
 
 func TestEveryMetricIsInTheJSON(t *testing.T) {

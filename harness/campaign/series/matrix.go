@@ -69,20 +69,28 @@ func FailedFirst(all []scenarios.Cell, root string) error {
 // content shows the cells, as far as the series came.
 func (p *Page) content(s *Series) html.Matrix {
 	page := html.Matrix{What: s.What, Tally: s.tally(), Exit: s.exit(), Untested: s.untested()}
-	page.Axes, page.Figures, page.Caveats = p.axisPaths(), s.measure().table, s.measure().caveats
-	results := map[*scenarios.Scenario]campaign.Result{}
-	for _, r := range s.results {
-		results[r.Scenario] = r
-	}
-	for _, c := range p.Cells {
+	page.Axes, page.Figures, page.Tables, page.Caveats = p.axisPaths(), s.measure().table, s.measure().grids, s.measure().caveats
+	for i, r := range p.results(s) {
+		c := p.Cells[i]
 		cell := html.MatrixCell{Name: c.Name, Scenario: c.Scenario.Name, Settings: c.Settings, Seed: c.Seed, Exit: reports.ExitUnknown}
-		if r, ok := results[c.Scenario]; ok {
+		if r.Scenario != nil {
 			cell.Begun, cell.Run, cell.Took = true, r.Summary, r.Took
 			cell.Exit, cell.Reason = r.Exit(), r.Reason()
 		}
 		page.Cells = append(page.Cells, cell)
 	}
 	return page
+}
+
+// results returns that of each cell, or the zero value if it wasn't begun.
+func (p *Page) results(s *Series) []campaign.Result {
+	all := make([]campaign.Result, len(p.Cells))
+	for _, r := range s.results {
+		if at := slices.IndexFunc(p.Cells, func(c scenarios.Cell) bool { return c.Scenario == r.Scenario }); at >= 0 {
+			all[at] = r
+		}
+	}
+	return all
 }
 
 func (p *Page) axisPaths() (paths []string) {

@@ -1,6 +1,7 @@
 package series
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -165,34 +167,51 @@ func (s *Series) document() document {
 
 func (s *Series) table() (rows [][]string) {
 	for _, r := range s.results {
-		rows = append(rows, []string{campaign.Mark(r.Exit()), r.Name, reports.Word(r.Exit()), r.Took.Round(time.Second).String(), titled(r)})
+		rows = append(rows, []string{campaign.Mark(r.Exit()), s.label(r.Name), reports.Word(r.Exit()), r.Took.Round(time.Second).String(), titled(r)})
 	}
 	for _, name := range s.left() {
-		rows = append(rows, []string{"?", name, "NOT BEGUN"})
+		rows = append(rows, []string{"?", s.label(name), "NOT BEGUN", "", ""})
 	}
 	return rows
 }
 
+// label is the name of a job without the settings that all cells share.
+func (s *Series) label(name string) string {
+	for setting := range strings.FieldsSeq(s.measure().table.Fixed) {
+		name = strings.TrimSuffix(strings.Replace(name+" ", " "+setting+" ", " ", 1), " ")
+	}
+	return name
+}
+
 func (s *Series) text() string {
-	text := s.measure().text() + s.workText() + fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
-	if s.warning() != "" {
-		text += "warning  " + s.warning() + "\n"
+	var lines [][]string
+	add := func(label string, texts ...string) {
+		for _, text := range texts {
+			if text != "" {
+				lines = append(lines, []string{label, escape.Terminal(text)})
+			}
+		}
 	}
-	for _, gap := range s.untested() {
-		text += "untested  " + escape.Terminal(gap) + "\n"
-	}
+	add("fixed", s.measure().table.Fixed)
+	add("warning", append([]string{s.warning()}, s.measure().caveats...)...)
+	add("untested", s.untested()...)
 	if s.Page != nil && s.Page.Path != "" {
-		text += "index  " + s.Page.Path + "\n"
+		add("index", s.Page.Path)
 		if s.Page.Compare != "" && len(s.Runs()) == len(s.Jobs) { // otherwise, a side may have no runs
-			text += "compare  " + s.Page.Compare + "\n"
-			text += fmt.Sprintf("         compares all stored runs that have these settings; a verdict needs %d of each\n", compare.LeastRuns)
+			add("compare", s.Page.Compare)
+			add("", fmt.Sprintf("compares all stored runs with these settings; a verdict needs %d of each", compare.LeastRuns))
 		}
 	}
 	if next := s.nextStep(); next != nil {
-		text += "next  " + next.Command + "\n      " + next.Purpose + "\n"
+		add("next", next.Command)
+		add("", next.Purpose)
 	}
-	return text
+	verdict := fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
+	return s.measure().text(cmp.Or(s.Width, logWidth)) + s.workText() + verdict + layout.Fields(lines, "", s.Width, "index", "compare", "next")
 }
+
+// logWidth limits the tables of figures if there is no terminal.
+const logWidth = 120
 
 // nextStep is that of the first run that ended as the series did; nil after a pass.
 func (s *Series) nextStep() *summary.Step {
@@ -229,22 +248,20 @@ func (s *Series) warning() string { return notAgain(s.Replays, s.results...) }
 func (s *Series) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### %s %s\n\n%s\n\n", campaign.Mark(s.exit()), s.What, s.tally())
-	b.WriteString(s.measure().markdown())
-	b.WriteString("| | run | verdict | reason |\n|---|---|---|---|\n")
-	for i, r := range s.results {
-		name, reason := escape.Markdown(r.Name), escape.Markdown(summary.Clip(titled(r), 300))
-		row := fmt.Sprintf("| %s | %s | %s | %s |\n", campaign.Mark(r.Exit()), name, reports.Word(r.Exit()), reason)
-		if b.Len()+len(row) > ci.MarkdownBytes-200 {
-			fmt.Fprintf(&b, "\n… and %d more\n", len(s.results)-i)
-			break
-		}
-		b.WriteString(row)
+	if fixed := s.measure().table.Fixed; fixed != "" {
+		fmt.Fprintf(&b, "Fixed: %s\n\n", escape.Markdown(fixed))
 	}
+	b.WriteString(s.measure().markdown())
+	runs := figures.Grid{Rows: [][]string{{"", "run", "verdict", "reason"}}, Labels: 4}
+	for _, r := range s.results {
+		runs.Rows = append(runs.Rows, []string{campaign.Mark(r.Exit()), s.label(r.Name), reports.Word(r.Exit()), summary.Clip(titled(r), 300)})
+	}
+	b.WriteString(runs.Markdown(ci.MarkdownBytes / 2))
 	if len(s.left()) > 0 {
-		fmt.Fprintf(&b, "\nNot begun: %d\n", len(s.left()))
+		fmt.Fprintf(&b, "Not begun: %d\n\n", len(s.left()))
 	}
 	if s.warning() != "" {
-		fmt.Fprintf(&b, "\n%s\n", escape.Markdown(s.warning()))
+		fmt.Fprintf(&b, "%s\n\n", escape.Markdown(s.warning()))
 	}
-	return b.String() + "\n" + ci.Untested(s.untested()) + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
+	return b.String() + ci.Untested(s.untested()) + ci.WorkTable(s.counted()...) + ci.NextStep(s.nextStep())
 }

@@ -25,6 +25,7 @@ type Series struct {
 	Untested []string
 	Allow    []string // with "unknown", jobs that were not begun don't keep the series from passing
 	Page     *Page    // shows all cells of a matrix; nil = there is none
+	Width    int      // of the terminal; 0 = there is none
 
 	endless bool // jobs that were not begun are not missing
 	repeats bool // the jobs only differ in their seeds
@@ -76,7 +77,7 @@ func (s *Series) Conclude(int) (campaign.Outcome, error) {
 		unwritten = s.Page.store(s)
 	}
 	return campaign.Outcome{
-		Exit: s.exit(), Table: s.table(), Text: s.text(), Markdown: s.markdown(), Document: s.document(), Problem: unwritten,
+		Exit: s.exit(), Width: s.Width, Table: s.table(), Text: s.text(), Markdown: s.markdown(), Document: s.document(), Problem: unwritten,
 	}, nil
 }
 

@@ -28,6 +28,7 @@ type Cell struct {
 // Table has one group for each combination of a scenario and settings.
 type Table struct {
 	Axes   []string // those in which the groups differ, which may include ScenarioAxis
+	Fixed  string   // the settings that all groups share: "load.rate=0 load.duration=6s"
 	Groups []Group
 }
 
@@ -58,7 +59,10 @@ func New(axes []string, cells []Cell) Table {
 			g.Runs, g.Cells = append(g.Runs, c.Run), append(g.Cells, i)
 		}
 	}
-	t.Axes = slices.DeleteFunc(axes, func(axis string) bool { return len(t.Values(axis)) < 2 })
+	t.Axes = slices.DeleteFunc(slices.Clone(axes), func(axis string) bool { return len(t.Values(axis)) < 2 })
+	if len(t.Groups) > 0 {
+		t.Fixed = t.Groups[0].Label(slices.DeleteFunc(axes[1:], func(axis string) bool { return slices.Contains(t.Axes, axis) }))
+	}
 	t.Groups = slices.DeleteFunc(t.Groups, func(g Group) bool { return len(g.Runs) == 0 })
 	for i, g := range t.Groups {
 		t.Groups[i].Name = cmp.Or(g.Label(t.Axes), g.Scenario)
@@ -82,6 +86,14 @@ func (g Group) Value(axis string) string {
 	return g.Settings[axis]
 }
 
+// Values returns the group's values on some axes, for the columns of a table.
+func (g Group) Values(axes []string) (values []string) {
+	for _, axis := range axes {
+		values = append(values, cmp.Or(g.Value(axis), "not set"))
+	}
+	return values
+}
+
 // Label names the group by its values on some axes.
 func (g Group) Label(axes []string) string {
 	var words []string
@@ -95,16 +107,15 @@ func (g Group) Label(axes []string) string {
 	return strings.Join(words, " ")
 }
 
-// mainMetrics are shown whether or not a claim is about them.
-var mainMetrics = []string{"all.rate", "all.p50", "all.p99", "all.error_rate", "recovery.max", "failover.max", "catchup.max", "work.instructions"}
+// wholeRun are the figures that describe a run as a whole.
+var wholeRun = []string{
+	"all.rate", "all.error_rate", "all.p50", "all.p99", "recovery.max", "failover.max", "catchup.max", "leader_changes",
+	"unavailable.max", "write_gap.max", "leader_gap.max", "members.memory.max", "members.cpu_per_op", "work.instructions",
+}
 
-// Metrics returns the names to show: the main and extra metrics that some run has, and all claimed ones.
-func (t Table) Metrics(extra ...string) (names []string) {
-	for _, name := range slices.Concat(mainMetrics, extra) {
-		if t.Has(name) {
-			names = distinct.Append(names, name)
-		}
-	}
+// Metrics returns the figures of the whole run that have data, and all claimed ones.
+func (t Table) Metrics() []string {
+	names := slices.DeleteFunc(slices.Clone(wholeRun), func(name string) bool { return !t.Has(name) })
 	for _, g := range t.Groups {
 		for _, run := range g.Runs {
 			names = distinct.Append(names, run.ClaimedMetrics()...)

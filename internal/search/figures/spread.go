@@ -36,32 +36,24 @@ func (g Group) Spread(name string) Spread {
 	return Spread{Median: median, Min: values[0], Max: values[n-1], Measured: n, Runs: len(g.Runs)}
 }
 
-// missing stands for a metric that no run of a group has.
-const missing = "–"
+// Missing stands for a metric that no run of a group has.
+const Missing = "–"
 
 // ShowMedian formats the median. If some runs lack the metric, it adds how many have it: "1.20 s [2/3]".
 func (s Spread) ShowMedian() string {
 	switch s.Measured {
 	case 0:
-		return missing
+		return Missing
 	case s.Runs:
 		return s.Median.String()
 	}
 	return fmt.Sprintf("%s [%d/%d]", s.Median, s.Measured, s.Runs)
 }
 
-// ShowRange formats the range, or returns "" for fewer than two values.
-func (s Spread) ShowRange() string {
-	if s.Measured < 2 {
-		return ""
-	}
-	return fmt.Sprintf("%s – %s", s.Min, s.Max)
-}
-
 // cells formats the median, the minimum, and the maximum.
 func (s Spread) cells() []string {
 	if s.Measured == 0 {
-		return []string{missing, missing, missing}
+		return []string{Missing, Missing, Missing}
 	}
 	return []string{s.ShowMedian(), s.Min.String(), s.Max.String()}
 }
