@@ -22,7 +22,7 @@ func TestCompare(t *testing.T) {
 		s.has(w, `href="/runs/`+ref+`/"`)
 	}
 	w = s.get("/compare/page?"+query.Encode(), http.StatusOK)
-	s.has(w, "NO REGRESSION", "read p99", "4.00 ms")
+	s.has(w, "NO REGRESSION", "read.p99", "4.00 ms")
 	if w.Header().Get("Content-Security-Policy") != filePolicy {
 		t.Error("the comparison is not shut in")
 	}

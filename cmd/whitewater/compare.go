@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/html"
+	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
 func compareCommand(a *app) *cobra.Command {
@@ -82,14 +83,15 @@ func compareCommand(a *app) *cobra.Command {
 			writeComparison("html", *page, c, html.WriteComparison),
 			writeComparison("junit", *junit, c, compare.WriteJUnit),
 			writeComparison("markdown", *markdown, c, compare.WriteMarkdown))
-		write := pairedruns.WriteText
 		switch output.value {
 		case "json":
-			write = compare.WriteJSON
+			err = compare.WriteJSON(a.out, c)
 		case "markdown":
-			write = compare.WriteMarkdown
+			err = compare.WriteMarkdown(a.out, c)
+		default:
+			err = pairedruns.WriteText(a.out, c, terminal.Detect(a.out, "never", a.getenv).Width)
 		}
-		return finish(c.Exit, errors.Join(write(a.out, c), unwritten))
+		return finish(c.Exit, errors.Join(err, unwritten))
 	}
 	return cmd
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -42,24 +43,26 @@ func (c *Comparison) Judge(all []claims.Claim) {
 			j.Why = reason.Why
 		}
 		c.Claims = append(c.Claims, j)
-		c.explainRow(j)
+		c.addRow(claim)
 	}
 	if len(all) > 0 {
 		c.conclude()
 	}
 }
 
-// explainRow says why a claim has other figures than the row of the same metric, if it has.
-func (c *Comparison) explainRow(j Judged) {
-	at := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Metric == j.Op+" "+j.Metric.Name })
-	if at < 0 || math.IsNaN(j.Lo) || j.ShowChange()+j.ShowInterval() == c.Rows[at].ShowChange()+c.Rows[at].ShowInterval() {
+// addRow gives a claim's metric a row if it has none, so that both of its values are shown. The claim decides, and not the row.
+func (c *Comparison) addRow(claim claims.Claim) {
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Name() == claim.Name() }) {
 		return
 	}
-	why := "the table omits runs in which that figure is unknown"
-	if shown := valuesIn(slices.Concat(c.Base, c.New), func(d summary.Document) string { return d.Latency[j.Op].Phase }); !slices.Equal(shown, []string{j.Phase}) {
-		why = fmt.Sprintf("the claim is about the phase {%s}, and the table about {%s}", j.Phase, list(shown))
+	row, measured := c.measuredRow(claimedMetric(claim), c.Base, c.New)
+	if counted, is := work.Find(claim.Metric.Name); is {
+		row, measured = c.workRow(counted)
 	}
-	c.Warnings = append(c.Warnings, fmt.Sprintf("%s has other figures than the row %s: %s", j.Expr, c.Rows[at].Metric, why))
+	if measured {
+		row.OfMembers = true
+		c.Rows = append(c.Rows, row)
+	}
 }
 
 // measure returns the change that a claim is about, without a verdict, and why its interval can't be relied on, or "".
@@ -137,7 +140,7 @@ func (c *Comparison) concludeClaims() {
 		}
 	}
 	unclaimed := slices.DeleteFunc(c.named("worse"), func(row string) bool {
-		return slices.ContainsFunc(c.Claims, func(j Judged) bool { return row == j.Name() || row == j.Op+" "+j.Metric.Name })
+		return slices.ContainsFunc(c.Claims, func(j Judged) bool { return row == j.Name() || row+"{"+latency.Quiet+"}" == j.Name() })
 	})
 	if c.Exit == summary.ExitPass && len(unclaimed) > 0 {
 		c.Reason += "; worse, but without a claim: " + list(unclaimed)

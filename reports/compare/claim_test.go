@@ -91,7 +91,7 @@ func TestClaimsDecide(t *testing.T) {
 	}
 	violate(other, "Stale read")
 	c = compare.Compare(base, other, .05)
-	if c.Judge(difference(t, "read.p50{quiet} < +30%")); c.Exit != summary.ExitClaim || c.Word() != "REGRESSION" || c.Reason != "worse: violations, read p50, write p50, cas p50" && !strings.HasPrefix(c.Reason, "worse: violations") {
+	if c.Judge(difference(t, "read.p50{quiet} < +30%")); c.Exit != summary.ExitClaim || c.Word() != "REGRESSION" || c.Reason != "worse: violations, read.p50, write.p50, cas.p50" && !strings.HasPrefix(c.Reason, "worse: violations") {
 		t.Errorf("a new violation: %s, %s", c.Word(), c.Reason)
 	}
 }

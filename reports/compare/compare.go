@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -51,7 +52,7 @@ type Comparison struct {
 
 // Row compares one metric.
 type Row struct {
-	Metric   string // "read p99"
+	Metric   string // identifies the row for programs: "read p99"; see Name
 	Unit     string // "ms", "/s", "%", "bytes", "runs", "count"
 	Higher   bool   // more is better
 	Base     []float64
@@ -65,6 +66,7 @@ type Row struct {
 	OfMembers bool
 	Tolerance float64 // only of counted work
 
+	name       string       // "" = Metric
 	counted    *work.Metric // nil = it isn't work
 	outcome    string       // for a bad outcome: its name, and how many runs of each side have it
 	doubt      string       // why it is undecided although the figures are clear
@@ -75,6 +77,9 @@ type Row struct {
 	disturbed  bool         // see metric
 	negligible bool         // it only passes because its values are so small
 }
+
+// Name returns the name of the row's metric in claims and reports: "read.p99{quiet}".
+func (r Row) Name() string { return cmp.Or(r.name, r.Metric) }
 
 // Compare compares new runs with base runs. A metric is worse only if the sets differ significantly, and the whole interval of the
 // change lies beyond the tolerance. docs/reference/metrics.md has the rules for a pass.
@@ -121,7 +126,7 @@ func (c *Comparison) conclude() {
 	worse, undecided := c.named("worse"), c.named("undecided")
 	for _, r := range c.Rows {
 		if r.Verdict == "too few runs" && !r.OfMembers && (c.strict || r.unbounded) {
-			undecided = append(undecided, r.Metric)
+			undecided = append(undecided, r.Name())
 		}
 	}
 	defer c.concludeOutcomes()
@@ -192,7 +197,7 @@ func (c *Comparison) open() string {
 func (c *Comparison) named(verdict string) (names []string) {
 	for _, r := range c.Rows {
 		if r.Verdict == verdict && !r.OfMembers {
-			names = append(names, r.Metric)
+			names = append(names, r.Name())
 		}
 	}
 	return names
@@ -225,19 +230,13 @@ func (r Row) Show(v float64) string {
 	if r.counted != nil {
 		return r.counted.Kind.Show(v)
 	}
-	switch r.Unit {
-	case "ms":
-		return claims.ShowDuration(millis(v))
-	case "bytes":
-		return claims.ShowBytes(v)
-	case "%":
-		return units.ShowShare(v / 100)
-	case "count":
-		return units.Quantity{Unit: units.Number, Value: v}.String()
-	case "runs":
+	if r.Unit == "runs" {
 		return spelling.Count(int(v), "run")
-	case "/s":
-		return claims.Thousands(int64(math.Round(v))) + "/s"
+	}
+	for unit, row := range rowUnits {
+		if row.name == r.Unit {
+			return units.Quantity{Unit: unit, Value: v / row.scale}.String()
+		}
 	}
 	return fmt.Sprintf("%g %s", v, r.Unit)
 }
@@ -269,7 +268,7 @@ func percent(share float64) string {
 // Differences are the rows as a report's section shows them.
 func (c *Comparison) Differences() (out []summary.Difference) {
 	for _, r := range c.Rows {
-		out = append(out, summary.Difference{Metric: r.Metric, Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval(), P: ShowP(r.P), Verdict: r.Verdict})
+		out = append(out, summary.Difference{Metric: r.Name(), Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval(), P: ShowP(r.P), Verdict: r.Verdict})
 	}
 	return out
 }

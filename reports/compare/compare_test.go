@@ -70,11 +70,11 @@ func quick(from uint64, runs int, slow float64) (all []compare.Run) {
 func TestPlantedSlowdown(t *testing.T) {
 	base, other := set(t, 1, 8, 1), set(t, 1001, 8, 1.12)
 	c := compare.Compare(base, other, .05)
-	if c.Exit != summary.ExitClaim || !strings.Contains(c.Reason, "read p50") || !strings.Contains(c.Reason, "write p50") {
+	if c.Exit != summary.ExitClaim || !strings.Contains(c.Reason, "read.p50") || !strings.Contains(c.Reason, "write.p50") {
 		t.Errorf("exit %d: %s", c.Exit, c.Reason)
 	}
 	for _, r := range c.Rows {
-		if strings.HasSuffix(r.Metric, "read p50") && (r.Change < .07 || r.Change > .17) {
+		if strings.HasSuffix(r.Name(), "read.p50") && (r.Change < .07 || r.Change > .17) {
 			t.Errorf("%s changed by %s, planted were 12 %%", r.Metric, r.ShowChange())
 		}
 		if strings.HasSuffix(r.Metric, "rate") && (r.Verdict == "worse" || r.Verdict == "better") {
@@ -114,7 +114,7 @@ func TestUndecided(t *testing.T) {
 		other[i].Document.Latency["read"] = set
 	}
 	c := compare.Compare(base, other, .2)
-	if c.Exit != summary.ExitUnknown || c.Word() != "UNKNOWN" || !strings.HasPrefix(c.Reason, "undecided: read p99") {
+	if c.Exit != summary.ExitUnknown || c.Word() != "UNKNOWN" || !strings.HasPrefix(c.Reason, "undecided: read.p99") {
 		t.Errorf("exit %d, %s: %s", c.Exit, c.Word(), c.Reason)
 	}
 }

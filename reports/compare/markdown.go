@@ -18,7 +18,7 @@ func WriteMarkdown(w io.Writer, c *Comparison) error {
 		}
 		b.WriteString("|\n")
 	}
-	fmt.Fprintf(&b, "## %s\n\n%s\n\n%s\n\n", c.Word(), escape.Markdown(c.Reason), escape.Markdown(c.heading()))
+	fmt.Fprintf(&b, "## %s\n\n%s\n\n%s\n\n", c.Word(), escape.Markdown(c.Reason), escape.Markdown(c.subject()+" · "+c.heading()))
 	for i, cells := range c.table() {
 		if row(cells...); i == 0 {
 			b.WriteString("|---|--:|--:|--:|--:|--:|---|\n")

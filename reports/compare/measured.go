@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -62,9 +63,9 @@ func (c *Comparison) compareTimes() {
 }
 
 func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured bool) {
-	unit, scale := m.rowUnit()
+	unit, scale := m.rowUnit().name, m.rowUnit().scale
 	before, after, paired := m.samples(base, other)
-	r = Row{Metric: m.name, Unit: unit, Higher: m.Higher, Base: before, New: after, OfMembers: !m.decides(), disturbed: m.disturbed}
+	r = Row{Metric: cmp.Or(m.id, m.name), name: m.name, Unit: unit, Higher: m.Higher, Base: before, New: after, OfMembers: !m.decides(), disturbed: m.disturbed}
 	if len(before) == 0 || len(after) == 0 {
 		return r, false
 	}
@@ -241,7 +242,7 @@ func (c *Comparison) passReason() string {
 	reason := fmt.Sprintf("no metric is worse by more than %.3g %%", 100*c.Tolerance)
 	other := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Verdict == "worse" })
 	if other >= 0 {
-		reason = fmt.Sprintf("no rate or latency is worse by more than %.3g %%", 100*c.Tolerance)
+		reason = fmt.Sprintf("no gated metric is worse by more than %.3g %%", 100*c.Tolerance)
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.negligible }) {
 		reason += ", apart from negligible amounts"
@@ -253,7 +254,7 @@ func (c *Comparison) passReason() string {
 			if r.Higher {
 				bound = r.Lo
 			}
-			unseen = append(unseen, r.Metric+" "+percent(bound))
+			unseen = append(unseen, r.Name()+" "+percent(bound))
 		}
 	}
 	if unseen != nil {
@@ -265,14 +266,14 @@ func (c *Comparison) passReason() string {
 	var unjudged []string
 	for _, r := range c.Rows {
 		if r.sparse || r.Verdict == "too few runs" && !r.OfMembers {
-			unjudged = append(unjudged, r.Metric)
+			unjudged = append(unjudged, r.Name())
 		}
 	}
 	if unjudged != nil {
 		reason += "; not compared, for lack of samples: " + list(unjudged)
 	}
 	if other >= 0 {
-		reason += fmt.Sprintf("; other metrics only count with a claim, such as '%s < +10%%'", c.Rows[other].Metric)
+		reason += fmt.Sprintf("; other metrics only count with a claim, such as '%s < +10%%'", c.Rows[other].Name())
 	}
 	return reason
 }

@@ -71,7 +71,7 @@ func TestNoisePassesUnlessTheToleranceIsBelowTheDefault(t *testing.T) {
 		other[i].Document.Latency["read"] = set
 	}
 	c := compare.Compare(base, other, compare.UsualTolerance)
-	if c.Exit != summary.ExitPass || c.Settled() || !strings.Contains(c.Reason, "could hide") || !strings.Contains(c.Reason, "read p99 +") {
+	if c.Exit != summary.ExitPass || c.Settled() || !strings.Contains(c.Reason, "could hide") || !strings.Contains(c.Reason, "read.p99 +") {
 		t.Errorf("exit code %d, settled: %t, %s", c.Exit, c.Settled(), c.Reason)
 	}
 	if c := compare.Compare(base, other, .04); c.Exit != summary.ExitUnknown {
@@ -97,7 +97,7 @@ func TestRareOperationsLeaveNothingOpen(t *testing.T) {
 		}
 		if c := compare.Compare(base, other, .2); c.Exit != exit {
 			t.Errorf("with %v of 300/s: exit code %d, %s", achieved, c.Exit, c.Reason)
-		} else if exit == summary.ExitPass && !strings.Contains(c.Reason, "not compared, for lack of samples: cas p99") {
+		} else if exit == summary.ExitPass && !strings.Contains(c.Reason, "not compared, for lack of samples: cas.p99") {
 			t.Errorf("the reason claims too much: %s", c.Reason)
 		}
 	}
@@ -134,10 +134,10 @@ func TestTheMeanDecides(t *testing.T) {
 			run.Document.Latency["read"] = set
 		}
 	}
-	if c := judged(t, base, other); c.Reason != "worse: read mean" {
+	if c := judged(t, base, other); c.Reason != "worse: read.mean" {
 		t.Error(c.Reason)
 	}
-	if c := judged(t, base, other, "read.p50 < +25%"); c.Exit != summary.ExitPass || !strings.HasSuffix(c.Reason, "without a claim: read mean") {
+	if c := judged(t, base, other, "read.p50 < +25%"); c.Exit != summary.ExitPass || !strings.HasSuffix(c.Reason, "without a claim: read.mean") {
 		t.Errorf("with a claim: exit code %d, %s", c.Exit, c.Reason)
 	}
 }

@@ -15,7 +15,8 @@ import (
 // metric is something that runs are compared by.
 type metric struct {
 	claims.Metric
-	name   string
+	name   string // as in a claim
+	id     string // Row.Metric, if that isn't the name
 	op     string // "" = it isn't about an operation
 	figure string // its key in summary.Document.Delayed
 	value  func(Run) (units.Quantity, bool)
@@ -23,29 +24,27 @@ type metric struct {
 	claimed bool
 	// disturbed marks a rate or a latency during or after faults, which varies too much between runs for the usual rules.
 	disturbed bool
+	// ungated marks a metric that only has a row because of such a claim, but rests on too few events to decide.
+	ungated bool
 }
 
-// rowUnit returns the unit of a metric's row, and the factor that converts a quantity to it.
-func (m metric) rowUnit() (name string, scale float64) {
-	switch m.Unit {
-	case claims.Duration:
-		return "ms", 1000
-	case claims.Rate:
-		return "/s", 1
-	case claims.Share:
-		return "%", 100
-	case claims.Bytes:
-		return "bytes", 1
-	}
-	return "count", 1
+// rowUnits has the unit of a row for each unit of a quantity, and the factor that converts to it.
+var rowUnits = map[units.Unit]rowUnit{
+	units.Time: {"ms", 1000}, units.PerSecond: {"/s", 1}, units.Share: {"%", 100}, units.Bytes: {"bytes", 1}, units.Number: {"count", 1},
 }
+
+type rowUnit struct {
+	name  string
+	scale float64
+}
+
+func (m metric) rowUnit() rowUnit { return rowUnits[m.Unit.Quantity(0).Unit] }
 
 // values returns what the runs have measured, in the row's unit.
 func (m metric) values(runs []Run) (all []float64) {
-	_, scale := m.rowUnit()
 	for _, r := range runs {
 		if quantity, known := m.quantity(r); known {
-			all = append(all, quantity.Value*scale)
+			all = append(all, quantity.Value*m.rowUnit().scale)
 		}
 	}
 	return all
@@ -102,19 +101,25 @@ func (m metric) mostlyLowerBounds(runs []Run) bool {
 func (m metric) isSpeed() bool { return m.PerOp && m.Unit != claims.Share }
 
 // decides reports whether the metric counts without a claim about it.
-func (m metric) decides() bool { return m.isSpeed() || m.Negligible > 0 || m.claimed }
+func (m metric) decides() bool { return !m.ungated && (m.isSpeed() || m.Negligible > 0 || m.claimed) }
 
 // metricsOf returns those that get a row: p50, p99, the mean, and the rate of each operation in each phase, the error rate, those of the
 // whole cluster, and those that the scenario's claims are about.
 func metricsOf(base, other []Run) (all []metric) {
 	ops := map[string]summary.LatencySet{}
+	faulty := false
 	for _, r := range slices.Concat(base, other) {
 		maps.Copy(ops, r.Document.Latency)
+		faulty = faulty || r.Document.FaultCount() > 0
 	}
 	for _, op := range slices.Sorted(maps.Keys(ops)) {
 		worked := !slices.ContainsFunc(base, func(r Run) bool { return r.Document.Ops[op].OK == 0 })
 		for _, statistic := range typicalStatistics {
-			all = append(all, typicalMetric(op, statistic, worked))
+			m := typicalMetric(op, statistic, worked)
+			if faulty && ops[op].Phase == latency.Quiet {
+				m.name += "{" + latency.Quiet + "}"
+			}
+			all = append(all, m)
 		}
 	}
 	for _, c := range claims.Subjects(nil) {
@@ -128,11 +133,11 @@ func metricsOf(base, other []Run) (all []metric) {
 		return all
 	}
 	all = withClaimed(all, other[0].Document)
-	for _, m := range disturbedMetrics(slices.Sorted(maps.Keys(ops))) {
+	for _, m := range slices.Backward(disturbedMetrics(slices.Sorted(maps.Keys(ops)))) {
 		// Runs may have no recovery phase, or too few operations in a phase for a p99.
 		measured := min(len(m.values(base)), len(m.values(other))) >= LeastRuns
 		if measured && !slices.ContainsFunc(all, func(claimed metric) bool { return claimed.name == m.name }) {
-			all = append(all, m)
+			all = slices.Insert(all, len(ops)*len(typicalStatistics), m) // after those of the quiet phase
 		}
 	}
 	return all
@@ -157,21 +162,20 @@ func disturbedMetrics(ops []string) (all []metric) {
 	return all
 }
 
-// withClaimed lets the metrics decide that a run's scenario has claims about. It leaves out counts and longest times, which rest on single
-// events, and shares, for which the error rate stands.
+// withClaimed adds the metrics that a run's scenario has claims about, and lets them decide. Counts and longest times don't, because they
+// rest on single events, and neither do shares, for which the error rate stands.
 func withClaimed(all []metric, d summary.Document) []metric {
 	for _, name := range d.ClaimedMetrics() {
 		c, _ := claims.ParseName(name) // the names are canonical
 		longest := c.Unit == claims.Duration && strings.HasSuffix(c.Metric.Name, "max")
-		if longest || c.Unit == claims.Number || c.Unit == claims.Share {
-			continue
-		}
+		gated := !longest && c.Unit != claims.Number && c.Unit != claims.Share
 		typical := !c.Partial() && (c.Phase == latency.Quiet || d.FaultCount() == 0)
-		at := slices.IndexFunc(all, func(m metric) bool { return m.name == name || typical && m.name == c.Op+" "+c.Metric.Name })
+		at := slices.IndexFunc(all, func(m metric) bool { return m.name == name || typical && m.id == c.Op+" "+c.Metric.Name })
 		if at < 0 {
 			at, all = len(all), append(all, claimedMetric(c))
+			all[at].ungated = !gated
 		}
-		all[at].claimed = true
+		all[at].claimed = gated
 	}
 	return all
 }
@@ -180,7 +184,8 @@ func withClaimed(all []metric, d summary.Document) []metric {
 // base, never succeeding counts as a rate of 0.
 func typicalMetric(op, statistic string, worked bool) metric {
 	c, _ := claims.ParseName(statistic) // the callers' are valid
-	return metric{Metric: c.Metric, name: op + " " + statistic, op: op, figure: op + "." + statistic, value: func(r Run) (units.Quantity, bool) {
+	name := op + "." + statistic
+	return metric{Metric: c.Metric, name: name, id: op + " " + statistic, op: op, figure: name, value: func(r Run) (units.Quantity, bool) {
 		set := r.Document.Latency[op]
 		if statistic == "rate" {
 			return c.Unit.Quantity(set.PerSecond), set.PerSecond > 0 || worked && neverSucceeds(r.Document.Ops[op])

@@ -42,7 +42,7 @@ func TestAnOperationThatNeverSucceeds(t *testing.T) {
 		delete(d.Latency, "cas")
 	}
 	c := compare.Compare(base, other, .9)
-	if c.Exit != summary.ExitClaim || c.Reason != "worse: cas rate, all.error_rate" {
+	if c.Exit != summary.ExitClaim || c.Reason != "worse: cas.rate, all.error_rate" {
 		t.Errorf("exit code %d: %s", c.Exit, c.Reason)
 	}
 	if c.Judge(difference(t, "read.p50{quiet} < +90%")); c.Exit != summary.ExitClaim || !strings.Contains(c.Reason, "the error rate rose") {

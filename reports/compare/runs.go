@@ -256,7 +256,7 @@ func lowerBounds(runs []Run) (all []string) {
 			counted = counted || set.Count > 0
 			for _, figure := range []string{"p50", "p99"} {
 				if lowerBound(set, figure) {
-					atLeast[op+" "+figure]++
+					atLeast[op+"."+figure]++
 				}
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -25,7 +26,7 @@ func TestTheSettingsOfTheSidesAreNamed(t *testing.T) {
 	}
 }
 
-// A claim has the interval of its row, or the result says why it doesn't.
+// A claimed metric has one row, with both values and the claim's interval. A narrow terminal keeps it.
 func TestAClaimAgreesWithItsRow(t *testing.T) {
 	base, other := set(t, 0, 3, 1), set(t, 1000, 3, 1.3)
 	for i := range other { // only the new runs have a fault, with slow writes
@@ -35,19 +36,22 @@ func TestAClaimAgreesWithItsRow(t *testing.T) {
 		}
 		other[i].Document.Faults, other[i].Latencies["write.faulty"] = []summary.FaultLine{{}}, slow
 	}
-	for expr, why := range map[string]string{
-		"write.p50{quiet} < +10%": "", "write.rate{quiet} > -2%": "", "write.p99 < +10%": "the claim is about the phase {all}, and the table about {quiet}",
-	} {
+	for _, expr := range []string{"write.p50{quiet} < +10%", "write.rate{quiet} > -2%", "write.p99 < +10%", "read.max{quiet} < +10%"} {
 		claim, err := claims.ParseDifference(expr)
 		if err != nil {
 			t.Fatal(err)
 		}
 		c := compare.Compare(base, other, .05)
 		c.Judge([]claims.Claim{claim})
-		row := c.Rows[slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == "write "+claim.Metric.Name })]
-		same, said := row.Lo == c.Claims[0].Lo && row.Hi == c.Claims[0].Hi, strings.Join(c.Warnings, "\n")
-		if same != (why == "") || same == strings.Contains(said, "other figures") || !strings.Contains(said, why) {
-			t.Errorf("%s: %s against %s in the table; warnings: %s", expr, c.Claims[0].ShowInterval(), row.ShowInterval(), said)
+		rows := slices.DeleteFunc(slices.Clone(c.Rows), func(r compare.Row) bool { return r.Name() != claim.Name() })
+		j := c.Claims[0]
+		if len(rows) != 1 || rows[0].From != j.From || rows[0].To != j.To || rows[0].Lo != j.Lo || rows[0].Hi != j.Hi {
+			t.Fatalf("%+v has the rows %+v", j, rows)
+		}
+		text := c.Text(false, 80)
+		want := strings.Join([]string{claim.Name(), rows[0].Show(j.From), rows[0].Show(j.To)}, " ")
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) || figures.IsWider(text, 80) {
+			t.Errorf("want %s within 80 columns:\n%s", want, text)
 		}
 	}
 }

@@ -6,13 +6,14 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 var marks = map[string]string{"same": "~", "better": "✓", "worse": "✗", "undecided": "?", "too few runs": "?"}
@@ -23,72 +24,45 @@ func WriteText(w io.Writer, c *Comparison) error {
 	return err
 }
 
-// Text returns the comparison with its verdict first, in lines of a width; 0 = any. Unless it is verbose, it leaves out
-// secondary metrics that haven't changed, the tests' figures, and all explanations but the first.
+// Text returns the comparison with its verdict first, in lines of a width; 0 = any. Unless it is verbose, it leaves out the tests' figures,
+// and all explanations but the first.
 func (c *Comparison) Text(verbose bool, width int) string {
 	var b strings.Builder
 	b.WriteString(layout.Fields([][]string{{c.Word(), fmt.Sprintf("%s  (exit %d)", c.Reason, c.Exit)}}, "", width))
-	b.WriteString(layout.Fields([][]string{{"compare", c.heading()}}, "", width) + "\n")
-	shown := *c
+	b.WriteString(layout.Fields([][]string{{"compare", c.heading()}, {"tested", c.subject()}}, "", width) + "\n")
+	explanations := c.Explanations
 	if !verbose {
-		shown.Explanations, shown.Warnings = c.Explanations[:min(1, len(c.Explanations))], c.briefWarnings()
-		shown.Rows = slices.DeleteFunc(slices.Clone(c.Rows), func(r Row) bool {
-			return (r.OfMembers || r.Verdict == "same" && r.From+r.To == 0 && r.counted == nil) && r.Verdict != "worse" && r.Verdict != "better"
-		})
+		explanations = explanations[:min(1, len(explanations))]
 	}
-	rows := shown.table()
-	for i := 0; i < len(rows) && !verbose; i++ {
-		rows[i] = slices.Delete(rows[i], testColumn, testColumn+1)
+	table := c.tableText(verbose, true)
+	if width > 0 && figures.IsWider(table, width) {
+		table = c.tableText(false, false) + "  ✗ worse · ✓ better · ? undecided · ~ no significant regression\n"
 	}
-	writeTable(&b, rows)
+	b.WriteString(table + "\n")
 	writeClaims(&b, c.Claims, width)
-	writeExplanations(&b, shown.Explanations, width)
-	for _, warning := range shown.Warnings {
+	writeExplanations(&b, explanations, width)
+	for _, warning := range c.Warnings {
 		b.WriteString(layout.Fields([][]string{{"warning", warning}}, "  ", width))
 	}
 	return b.String()
 }
 
-// briefWarnings has the first of the warnings about single runs, and all others.
-func (c *Comparison) briefWarnings() (brief []string) {
-	var single []string
-	for _, warning := range c.Warnings {
-		named := func(run string) bool { return run != "" && strings.Contains(warning, run) }
-		if slices.ContainsFunc(Names(slices.Concat(c.Base, c.New)), named) {
-			single = append(single, warning)
-		} else {
-			brief = append(brief, warning)
-		}
-	}
-	if len(single) > 1 {
-		single = []string{fmt.Sprintf("%s (and %d more about single runs)", single[0], len(single)-1)}
-	}
-	return append(brief, single...)
-}
-
-// testColumn is that of the table with the probability or the tolerance.
+// testColumn is that of the table with the probability or the tolerance. The verdict follows it.
 const testColumn = 5
 
-func writeTable(b *strings.Builder, rows [][]string) {
-	wide := make([]int, len(rows[0]))
-	for _, row := range rows {
-		for i, cell := range row {
-			wide[i] = max(wide[i], utf8.RuneCountInString(cell))
+// tableText lays out the table. Without words, a verdict is only its mark.
+func (c *Comparison) tableText(tests, words bool) string {
+	rows := c.table()
+	for i, row := range rows {
+		row[0] = "  " + row[0]
+		if !words {
+			row[testColumn+1], _, _ = strings.Cut(row[testColumn+1], " ")
+		}
+		if !tests {
+			rows[i] = slices.Delete(row, testColumn, testColumn+1)
 		}
 	}
-	for _, row := range rows {
-		var line strings.Builder
-		for i, cell := range row {
-			room := strings.Repeat(" ", wide[i]-utf8.RuneCountInString(cell))
-			if i == 0 || i == len(row)-1 {
-				line.WriteString("  " + cell + room)
-			} else {
-				line.WriteString("  " + room + cell)
-			}
-		}
-		b.WriteString(strings.TrimRight(line.String(), " ") + "\n")
-	}
-	b.WriteString("\n")
+	return figures.Align(rows, 1, len(rows[0])-1)
 }
 
 // heading says what is compared.
@@ -106,6 +80,16 @@ func (c *Comparison) heading() string {
 	return fmt.Sprintf("%s · tolerance %.3g %%", text, 100*c.Tolerance)
 }
 
+// subject names the scenario and the store. It names the store of each side if they differ.
+func (c *Comparison) subject() string {
+	store := func(d summary.Document) string {
+		return fmt.Sprintf("%s × %d", strings.TrimSpace(d.Target.Name+" "+d.Target.Version), d.Target.Nodes)
+	}
+	stores := slices.Compact([]string{list(valuesIn(c.Base, store)), list(valuesIn(c.New, store))})
+	scenarios := valuesIn(slices.Concat(c.Base, c.New), func(d summary.Document) string { return d.Scenario })
+	return list(scenarios) + " · " + strings.Join(stores, " → ")
+}
+
 // table returns the heads of the columns, and the rows.
 func (c *Comparison) table() [][]string {
 	rows := [][]string{{"metric", "base", "new", "change", "95 % interval", "p", ""}}
@@ -113,7 +97,7 @@ func (c *Comparison) table() [][]string {
 		rows[0][testColumn] = "tolerance"
 	}
 	for _, r := range c.Rows {
-		rows = append(rows, []string{r.Metric, r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.ShowVerdict()})
+		rows = append(rows, []string{r.Name(), r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.ShowVerdict()})
 	}
 	return rows
 }
@@ -191,6 +175,7 @@ type document struct {
 
 type rowLine struct {
 	Metric  string    `json:"metric"`
+	Name    string    `json:"name"` // as in a claim
 	Unit    string    `json:"unit"`
 	Higher  bool      `json:"higher_is_better"`
 	From    float64   `json:"base_median"`
@@ -230,7 +215,7 @@ func WriteJSON(w io.Writer, c *Comparison) error {
 		d.Claims = append(d.Claims, claimLine{j.Expr, j.Verdict.String(), number(j.Change), number(j.Lo), number(j.Hi), j.Why})
 	}
 	for _, r := range c.Rows {
-		d.Rows = append(d.Rows, rowLine{r.Metric, r.Unit, r.Higher, r.From, r.To, number(r.Change), number(r.Lo), number(r.Hi), number(r.P), r.Base, r.New, r.Verdict, r.Tolerance})
+		d.Rows = append(d.Rows, rowLine{r.Metric, r.Name(), r.Unit, r.Higher, r.From, r.To, number(r.Change), number(r.Lo), number(r.Hi), number(r.P), r.Base, r.New, r.Verdict, r.Tolerance})
 	}
 	return layout.JSON(w, d)
 }

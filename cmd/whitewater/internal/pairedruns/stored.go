@@ -123,8 +123,8 @@ func stored(folder string) (paths []string, err error) {
 }
 
 // WriteText writes a comparison as text, followed by the command for the profiles of two runs with the same seed, if there are such.
-func WriteText(w io.Writer, c *compare.Comparison) error {
-	if err := compare.WriteText(w, c); err != nil {
+func WriteText(w io.Writer, c *compare.Comparison, width int) error {
+	if _, err := io.WriteString(escape.Lines(w), c.Text(true, width)); err != nil {
 		return err
 	}
 	for _, base := range c.Base {
