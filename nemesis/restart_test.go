@@ -71,11 +71,7 @@ func TestRollingRestartWaitsForHealth(t *testing.T) {
 				return status
 			}
 			record := s.run(t.Context(), c, "at 1s for 1s rolling-restart")[0]
-			var down []string
-			for _, d := range record.Downtimes {
-				down = append(down, fmt.Sprintf("{%s %v %v}", d.Node, d.From, d.To))
-			}
-			if got := fmt.Sprint(record.TookEffect, down); got != want {
+			if got := fmt.Sprint(record.TookEffect, record.Downtimes); got != want {
 				t.Errorf("got %s, want %s: %s", got, want, line(record))
 			}
 		})
