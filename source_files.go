@@ -116,7 +116,7 @@ import "embed"
 //go:embed internal/runner/handshake/*[^t].go
 //go:embed internal/search/blame/*[^t].go internal/search/blame/count.go
 //go:embed internal/search/ddmin/*[^t].go
-//go:embed internal/search/figures/*[^t].go internal/search/figures/text.go
+//go:embed internal/search/figures/*[^t].go
 //go:embed internal/search/overlap/*[^t].go
 //go:embed internal/search/storm/*[^t].go
 //go:embed internal/seed/*[^t].go
@@ -152,6 +152,7 @@ import "embed"
 //go:embed internal/text/padding/*[^t].go
 //go:embed internal/text/spelling/*[^t].go
 //go:embed internal/text/stacktrace/*[^t].go
+//go:embed internal/text/table/*[^t].go internal/text/table/text.go
 //go:embed internal/text/units/*[^t].go
 //go:embed internal/text/yamlfile/*[^t].go
 //go:embed nemesis/*[^t].go nemesis/amount.go nemesis/burst.go nemesis/checkpoint.go nemesis/event.go nemesis/interrupt.go nemesis/limit.go nemesis/logevent.go nemesis/raftevent.go nemesis/repeat.go nemesis/request.go nemesis/restart.go nemesis/script.go nemesis/stepevent.go nemesis/target.go

@@ -30,7 +30,7 @@ func TestCountedWorkInEachFormat(t *testing.T) {
 		t.Errorf("exit %d: %s", s.Exit, s.Reason)
 	}
 	for name, c := range map[string]struct{ has, lacks string }{
-		"text":     {"instructions        612,345      240,000", "p50"},
+		"text":     {"instructions            612,345  240,000", "p50"},
 		"markdown": {"| bytes allocated | 34.7 kB | – | – |", "Throughput"},
 		"json":     {`"work.instructions": 612345`, "p50"},
 		"junit":    {"240,000", "p50"},

@@ -3,7 +3,6 @@ package campaign
 import (
 	"io"
 
-	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -41,7 +40,7 @@ func (o Outcome) Write(w io.Writer, format string) error {
 // table lays out the table. If that is too wide, the last column is wrapped below the others.
 func (o Outcome) table() string {
 	text := layout.Columns(o.Table)
-	if o.Width == 0 || !figures.IsWider(text, o.Width) {
+	if o.Width == 0 || !layout.IsWider(text, o.Width) {
 		return text
 	}
 	text = ""

@@ -27,7 +27,8 @@ func WriteMarkdown(w io.Writer, s *summary.Summary) error {
 	r := result.Brief(s)
 	_, err := io.WriteString(w, capped([]string{
 		head(s), NextStep(s.Next()), storyBlock(s), counterexampleBlock(s), claimTable(s), trustLine(s), list(r.Tested),
-		table(r.Operations), WorkTable(s), charts(s, r.Histogram), list(r.Gaps), table(r.Faults), table(r.Members), table(r.Errors), list(r.Observed),
+		r.Operations.Markdown(MarkdownBytes), WorkTable(s), charts(s, r.Histogram), list(r.Gaps),
+		r.Faults.Markdown(MarkdownBytes), r.Members.Markdown(MarkdownBytes), r.Errors.Markdown(MarkdownBytes), list(r.Observed),
 		checkTable(s), again(s),
 	}))
 	return err
@@ -172,28 +173,6 @@ func counterexampleBlock(s *summary.Summary) string {
 		b.WriteString(escape.Fenced(summary.Clip(note, 200)) + "\n")
 	}
 	return b.String() + s.Clock() + "\n```\n\n**Why this is wrong:** " + escape.Markdown(c.Rule) + "\n\n"
-}
-
-func table(t result.Table) string {
-	if len(t.Rows) == 0 {
-		return ""
-	}
-	text, rule := "|", "|"
-	for _, column := range t.Columns {
-		text += " " + escape.Markdown(column.Name) + " |"
-		rule += map[bool]string{true: "---|", false: "--:|"}[column.Text]
-	}
-	text += "\n" + rule + "\n"
-	for _, row := range t.Rows {
-		for _, cell := range row {
-			text += "| " + escape.Markdown(cell.Text) + " "
-		}
-		text += "|\n"
-	}
-	if len(t.Notes) > 0 {
-		text += "\n" + escape.Markdown(strings.Join(t.Notes, " · ")) + "\n"
-	}
-	return text + "\n"
 }
 
 // charts draws the histogram, and the throughput over time with the faults.

@@ -6,21 +6,12 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
+	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// WorkTable is the work that runs have counted, in Markdown; "" if they have counted none.
-func WorkTable(runs ...*summary.Summary) string {
-	rows := summary.WorkRows(runs...)
-	if len(rows) == 0 {
-		return ""
-	}
-	text := "| " + strings.Join(summary.WorkHeads, " | ") + " |\n|---|--:|--:|--:|\n"
-	for _, row := range rows {
-		text += "| " + strings.Join(row, " | ") + " |\n"
-	}
-	return text + "\n"
-}
+// WorkTable returns the counted work of some runs as a table in Markdown, or "" if they have none.
+func WorkTable(runs ...*summary.Summary) string { return result.Work(runs...).Markdown(MarkdownBytes) }
 
 // benchUnits are the units of the kinds of work, in the spelling of Go's benchmarks where those have one.
 var benchUnits = map[work.Kind]string{

@@ -3,44 +3,32 @@ package compare
 import (
 	"fmt"
 	"io"
-	"strings"
+	"math"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 )
 
 // WriteMarkdown writes the comparison for a step summary, or for a comment on a pull request.
 func WriteMarkdown(w io.Writer, c *Comparison) error {
-	var b strings.Builder
-	row := func(cells ...string) {
-		for _, cell := range cells {
-			b.WriteString("| " + escape.Markdown(cell) + " ")
-		}
-		b.WriteString("|\n")
+	judged := table.Table{Columns: slices.Concat(table.Words("claim", "result"), table.Numbers("change", "95 % interval"), table.Words(""))}
+	for _, j := range c.Claims {
+		judged.Add(j.Expr, j.Verdict.String(), j.ShowChange(), j.ShowInterval(), j.Why)
 	}
-	fmt.Fprintf(&b, "## %s\n\n%s\n\n%s\n\n", c.Word(), escape.Markdown(c.Reason), escape.Markdown(c.subject()+" · "+c.heading()))
-	for i, cells := range c.table() {
-		if row(cells...); i == 0 {
-			b.WriteString("|---|--:|--:|--:|--:|--:|---|\n")
-		}
-	}
-	for i, j := range c.Claims {
-		if i == 0 {
-			b.WriteString("\n| claim | result | change | 95 % interval | |\n|---|---|--:|--:|---|\n")
-		}
-		row(j.Expr, j.Verdict.String(), j.ShowChange(), j.ShowInterval(), j.Why)
-	}
+	text := fmt.Sprintf("## %s\n\n%s\n\n%s\n\n", c.Word(), escape.Markdown(c.Reason), escape.Markdown(c.subject()+" · "+c.heading()))
+	text += c.table().Markdown(math.MaxInt) + judged.Markdown(math.MaxInt)
 	for _, e := range c.Explanations {
-		b.WriteString("\n")
-		row(e.Title(), "function", "")
-		b.WriteString("|--:|---|---|\n")
+		causes := table.Table{Columns: append(table.Numbers(e.Title()), table.Words("function", "")...)}
 		for _, cause := range e.Causes {
-			row(showShare(cause.Share), work.ShortName(cause.Function), Describe(cause))
+			causes.Add(showShare(cause.Share), work.ShortName(cause.Function), Describe(cause))
 		}
+		text += causes.Markdown(math.MaxInt)
 	}
 	for _, warning := range c.Warnings {
-		b.WriteString("\nWarning: " + escape.Markdown(warning) + "\n")
+		text += "Warning: " + escape.Markdown(warning) + "\n\n"
 	}
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(w, text)
 	return err
 }

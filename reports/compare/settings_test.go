@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/search/figures"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -50,7 +50,7 @@ func TestAClaimAgreesWithItsRow(t *testing.T) {
 		}
 		text := c.Text(false, 80)
 		want := strings.Join([]string{claim.Name(), rows[0].Show(j.From), rows[0].Show(j.To)}, " ")
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) || figures.IsWider(text, 80) {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) || layout.IsWider(text, 80) {
 			t.Errorf("want %s within 80 columns:\n%s", want, text)
 		}
 	}

@@ -1,13 +1,17 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -15,8 +19,8 @@ import (
 
 // Tables returns the tables of a single run for the cells of a matrix or a repetition, with a column for each setting that varies. runs has
 // the run of each cell, or nil.
-func Tables(t figures.Table, runs []*summary.Summary) []figures.Grid {
-	faults, members := make([]result.Table, len(runs)), make([]result.Table, len(runs))
+func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
+	faults, members := make([]table.Table, len(runs)), make([]table.Table, len(runs))
 	var ops []string
 	phases := []string{""}
 	for i, run := range runs {
@@ -24,29 +28,53 @@ func Tables(t figures.Table, runs []*summary.Summary) []figures.Grid {
 			continue
 		}
 		r := result.Brief(run)
-		if n := len(r.Faults.Rows); n > 0 && r.Faults.Rows[n-1][1].Text == "" { // a last row without a time stands for all faults
-			r.Faults.Rows[n-1][0].Text = fmt.Sprintf("worst of all %d", len(run.Faults))
-		}
 		faults[i], members[i], ops = r.Faults, r.Members, distinct.Append(ops, run.Latency.Ops...)
 		if len(run.Faults) > 0 {
 			phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
 		}
 	}
-	all := []figures.Grid{t.ByMetric(t.Metrics()), operations(t, ops, phases), stack(t, runs, faults, "fault"), stack(t, runs, members, "member")}
-	return slices.DeleteFunc(all, func(g figures.Grid) bool { return len(g.Rows) < 2 })
+	whole := t.ByMetric(t.Metrics())
+	whole.Title = "Figures"
+	all := []table.Table{whole, operations(t, ops, phases), stack(t, runs, faults, "recovery"), stack(t, runs, members, "unavailable")}
+	all = slices.DeleteFunc(all, func(one table.Table) bool { return len(one.Rows) == 0 || len(t.Metrics()) == 0 })
+	if len(all) > 0 {
+		all[len(all)-1].Notes = append(all[len(all)-1].Notes, legend(all)...)
+	}
+	return all
 }
+
+// legend explains the symbols among the figures of some tables.
+func legend(all []table.Table) (notes []string) {
+	for _, t := range all {
+		t.Notes = nil
+		t.Explain("≥", "some got no response, or a recovery wasn't seen to end")
+		t.Explain("≤", "no write was sent for a part of that time")
+		t.Explain(table.Missing, "not measured, or too few samples")
+		if slices.ContainsFunc(slices.Concat(t.Rows...), func(c table.Cell) bool { return partlyMeasured.MatchString(c.Text) }) {
+			t.Notes = append(t.Notes, "[n/m] = measured in only n of m runs")
+		}
+		notes = distinct.Append(notes, t.Notes...)
+	}
+	return notes
+}
+
+var partlyMeasured = regexp.MustCompile(` \[\d+/\d+\]$`)
 
 // operations has rows for each operation in each phase, and for the workload's own figures. If there are several groups, it only has their
 // medians, so that those are next to each other.
-func operations(t figures.Table, ops, phases []string) figures.Grid {
+func operations(t figures.Table, ops, phases []string) table.Table {
 	columns := []string{"rate", "errors", "p50", "p90", "p99", "max", "mean"}
-	var rows []figures.Row
+	out := table.Table{Title: "Operations", Columns: slices.Concat(table.Keys("operation", "phase"), table.Keys(t.Axes...), table.Keys(""), table.Numbers(columns...))}
 	add := func(op, phase string) {
 		var names []string
 		for _, column := range columns {
 			names = append(names, strings.TrimSuffix(op+"."+column+"{"+phase+"}", "{}"))
 		}
-		rows = append(rows, t.Rows(names, len(t.Groups) == 1, op, phase)...)
+		for _, row := range t.Rows(names, len(t.Groups) == 1) {
+			if slices.ContainsFunc(row[len(row)-len(names):], func(figure string) bool { return figure != table.Missing }) {
+				out.Add(append([]string{op, phase}, row...)...)
+			}
+		}
 	}
 	for _, op := range ops {
 		for _, phase := range phases {
@@ -55,23 +83,28 @@ func operations(t figures.Table, ops, phases []string) figures.Grid {
 	}
 	add("watch.lag", "")
 	add("expiry.lag", "")
-	return figures.NewGrid(slices.Concat([]string{"operation", "phase"}, t.Axes, []string{""}), columns, rows)
+	return out.WithoutEmptyColumns()
 }
 
-// stack joins one table of each cell. Its rows aren't merged with those of other seeds, in which a member may have had another role.
-func stack(t figures.Table, runs []*summary.Summary, tables []result.Table, subject string) figures.Grid {
-	var columns, extras []string
-	for _, table := range tables {
-		for _, c := range table.Columns {
+// mostRows limits a table whose length grows with the number of runs.
+const mostRows = 36
+
+// stack joins one table of each cell. Its rows aren't merged with those of other seeds, in which a member may have had another role. If there
+// are too many, it keeps those with the longest times in one column.
+func stack(t figures.Table, runs []*summary.Summary, tables []table.Table, longest string) table.Table {
+	var title string
+	var columns, extras []table.Column
+	for _, own := range tables {
+		title = cmp.Or(title, own.Title)
+		for _, c := range own.Columns {
 			if c.Extra {
-				extras = distinct.Append(extras, c.Name)
-			} else if !c.Key {
-				columns = distinct.Append(columns, c.Name)
+				extras = distinct.Append(extras, c)
+			} else {
+				columns = distinct.Append(columns, c)
 			}
 		}
 	}
-	columns = append(columns, extras...)
-	var rows []figures.Row
+	out := table.Table{Title: title, Columns: slices.Concat(table.Keys(t.Axes...), table.Keys("seed"), columns, extras)}
 	for _, g := range t.Groups {
 		for _, cell := range g.Cells {
 			seed := ""
@@ -79,27 +112,23 @@ func stack(t figures.Table, runs []*summary.Summary, tables []result.Table, subj
 				seed = fmt.Sprint(runs[cell].Meta.Seed)
 			}
 			for _, cells := range tables[cell].Rows {
-				row := stackedRow(tables[cell].Columns, cells, columns)
-				row.Labels = slices.Concat(g.Values(t.Axes), []string{seed, cells[0].Text})
-				rows = append(rows, row)
+				row := append(table.Cells(append(g.Values(t.Axes), seed)...), make([]table.Cell, len(columns)+len(extras))...)
+				for i, c := range tables[cell].Columns {
+					row[slices.Index(out.Columns, c)] = cells[i]
+				}
+				out.Rows = append(out.Rows, row)
 			}
 		}
 	}
-	grid := figures.Worst(slices.Concat(t.Axes, []string{"seed", subject}), columns, rows)
-	grid.Extras = extras
-	return grid
-}
-
-// stackedRow puts the cells of a run's own columns into those of all runs.
-func stackedRow(own []result.Column, cells []result.Cell, columns []string) figures.Row {
-	row := figures.Row{Figures: slices.Repeat([]string{figures.Missing}, len(columns))}
-	for i, c := range own {
-		if !c.Key {
-			row.Figures[slices.Index(columns, c.Name)] = cells[i].Text
-		}
-		if c.Name == "recovery" || c.Name == "unavailable" {
-			row.Outage, _ = units.Time.Parse(strings.TrimLeft(cells[i].Text, "≥≤ ")) // 0 if it wasn't measured
-		}
+	if omitted := len(out.Rows) - mostRows; omitted > 0 {
+		at := slices.Index(out.Columns, table.Column{Name: longest})
+		out.Rows = pick.Lowest(out.Rows, mostRows, func(i int) float64 {
+			took, _ := units.Time.Parse(strings.TrimLeft(out.Rows[i][at].Text, "≥≤ ")) // 0 if it wasn't measured
+			return -took
+		})
+		out.Notes = []string{fmt.Sprintf("… and %d more with shorter outages; see the reports of the runs", omitted)}
 	}
-	return row
+	return out.Select(func(i int) bool {
+		return slices.ContainsFunc(out.Rows, func(row []table.Cell) bool { return row[i].Text != "" && row[i].Text != table.Missing })
+	})
 }

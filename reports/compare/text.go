@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -34,11 +34,11 @@ func (c *Comparison) Text(verbose bool, width int) string {
 	if !verbose {
 		explanations = explanations[:min(1, len(explanations))]
 	}
-	table := c.tableText(verbose, true)
-	if width > 0 && figures.IsWider(table, width) {
-		table = c.tableText(false, false) + "  ✗ worse · ✓ better · ? undecided · ~ no significant regression\n"
+	rows := c.tableText(verbose, true)
+	if width > 0 && layout.IsWider(rows, width) {
+		rows = c.tableText(false, false) + "  ✗ worse · ✓ better · ? undecided · ~ no significant regression\n"
 	}
-	b.WriteString(table + "\n")
+	b.WriteString(rows + "\n")
 	writeClaims(&b, c.Claims, width)
 	writeExplanations(&b, explanations, width)
 	for _, warning := range c.Warnings {
@@ -51,18 +51,17 @@ func (c *Comparison) Text(verbose bool, width int) string {
 const testColumn = 5
 
 // tableText lays out the table. Without words, a verdict is only its mark.
-func (c *Comparison) tableText(tests, words bool) string {
-	rows := c.table()
-	for i, row := range rows {
-		row[0] = "  " + row[0]
-		if !words {
-			row[testColumn+1], _, _ = strings.Cut(row[testColumn+1], " ")
-		}
-		if !tests {
-			rows[i] = slices.Delete(row, testColumn, testColumn+1)
+func (c *Comparison) tableText(tests, words bool) (text string) {
+	t := c.table()
+	for _, row := range t.Rows {
+		if verdict := &row[testColumn+1]; !words {
+			verdict.Text, _, _ = strings.Cut(verdict.Text, " ")
 		}
 	}
-	return figures.Align(rows, 1, len(rows[0])-1)
+	for _, line := range slices.Concat(t.Select(func(i int) bool { return tests || i != testColumn }).Parts(math.MaxInt, true)...) {
+		text += "  " + line + "\n"
+	}
+	return text
 }
 
 // heading says what is compared.
@@ -90,16 +89,15 @@ func (c *Comparison) subject() string {
 	return list(scenarios) + " · " + strings.Join(stores, " → ")
 }
 
-// table returns the heads of the columns, and the rows.
-func (c *Comparison) table() [][]string {
-	rows := [][]string{{"metric", "base", "new", "change", "95 % interval", "p", ""}}
+func (c *Comparison) table() table.Table {
+	t := table.Table{Columns: slices.Concat(table.Keys("metric"), table.Numbers("base", "new", "change", "95 % interval", "p"), table.Words(""))}
 	if c.Counted() {
-		rows[0][testColumn] = "tolerance"
+		t.Columns[testColumn].Name = "tolerance"
 	}
 	for _, r := range c.Rows {
-		rows = append(rows, []string{r.Name(), r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict] + " " + r.ShowVerdict()})
+		t.Add(r.Name(), r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict]+" "+r.ShowVerdict())
 	}
-	return rows
+	return t
 }
 
 // ShowTest writes the p-value, or the tolerance of counted work.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -26,9 +27,9 @@ type Matrix struct {
 	Cells []MatrixCell
 	// Untested says what the store or the machine didn't allow, with the reasons.
 	Untested []string
-	Figures  figures.Table  // its groups refer to Cells by index
-	Tables   []figures.Grid // of those figures
-	Caveats  []string       // about the figures
+	Figures  figures.Table // its groups refer to Cells by index
+	Tables   []table.Table // of those figures
+	Caveats  []string      // about the figures
 }
 
 // MatrixCell is one cell of a matrix, with its run if there is one.

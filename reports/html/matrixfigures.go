@@ -13,7 +13,6 @@ import (
 
 // matrixFigures is the part of a matrix's page that shows what was measured.
 type matrixFigures struct {
-	Legend   []string
 	Plots    *axisPlots // nil = there is nothing to compare
 	Curves   []curveChart
 	CurveKey chartKey
@@ -45,7 +44,7 @@ func (m Matrix) measured() *matrixFigures {
 	}
 	key := newChartKey(names)
 	return &matrixFigures{
-		Legend: figures.Legend(m.Tables), Plots: plotAlongAxis(m.Figures, m.Figures.Metrics()),
+		Plots:  plotAlongAxis(m.Figures, m.Figures.Metrics()),
 		Curves: m.overlays(m.Figures.Groups[:len(key.Names)]), CurveKey: key,
 	}
 }

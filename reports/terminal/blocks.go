@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -23,7 +25,7 @@ func (b *block) measured() {
 	r := build(b.s)
 	b.lines(r.Tested)
 	b.figures(r.Operations)
-	b.work()
+	b.figures(r.Work)
 	b.gap()
 	b.histogram(r.Histogram)
 	b.chart()
@@ -52,15 +54,19 @@ func (b *block) lines(all []summary.Scope) {
 	}
 }
 
-// work is a table of the work that a simulation has counted.
-func (b *block) work() {
-	if b.s.Work == nil {
-		return
+// figures writes a table, with its notes.
+func (b *block) figures(t table.Table) {
+	const indent = "  "
+	width := cmp.Or(b.style.Width, table.LogWidth) - len(indent)
+	for _, lines := range t.Parts(width, b.style.Verbose) {
+		b.gap()
+		b.line("%s", indent+b.style.paint(lines[0], dim))
+		for _, line := range lines[1:] {
+			b.line("%s", indent+line)
+		}
 	}
-	rows := append([][]string{summary.WorkHeads}, summary.WorkRows(b.s)...)
-	b.gap()
-	for line := range strings.Lines(layout.Columns(rows)) {
-		b.text.WriteString("  " + line)
+	for _, line := range layout.Fill(t.Notes, " · ", width) {
+		b.line("%s", indent+b.style.paint(escape.Terminal(line), dim))
 	}
 }
 

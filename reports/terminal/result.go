@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -59,22 +60,10 @@ func (b *block) line(format string, args ...any) {
 
 // list writes a labelled list, and breaks it between its parts.
 func (b *block) list(label, separator string, parts []string) {
-	for _, line := range fill(parts, separator, b.width()-labelColumns) {
+	for _, line := range layout.Fill(parts, separator, b.width()-labelColumns) {
 		b.row(label, "%s", line)
 		label = ""
 	}
-}
-
-// fill joins as many parts in each line as fit.
-func fill(parts []string, separator string, room int) (lines []string) {
-	for len(parts) > 0 {
-		n := 1
-		for n < len(parts) && visible(strings.Join(parts[:n+1], separator)) <= room {
-			n++
-		}
-		lines, parts = append(lines, strings.Join(parts[:n], separator)), parts[n:]
-	}
-	return lines
 }
 
 // width is the number of columns for lists and charts.

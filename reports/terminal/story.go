@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -18,12 +19,12 @@ func (b *block) story() {
 	}
 	wide := 0
 	for _, s := range b.s.Steps {
-		wide = max(wide, visible(story.When(s.At)))
+		wide = max(wide, layout.Width(story.When(s.At)))
 	}
 	label, indent := "story", labelColumns+wide+2
 	for _, s := range b.s.Steps {
 		when := story.When(s.At)
-		when = strings.Repeat(" ", wide-visible(when)) + when
+		when = strings.Repeat(" ", wide-layout.Width(when)) + when
 		b.text.WriteString(b.style.wrap("  "+b.style.paint(pad(label, 9)+" "+when, dim)+"  "+escape.Terminal(s.Text()), indent) + "\n")
 		if s.Quote != "" {
 			b.text.WriteString(b.style.wrap(strings.Repeat(" ", indent)+b.style.paint(summary.Clip(s.Quote, quoteColumns), dim), indent) + "\n")

@@ -7,6 +7,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/term"
+
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 )
 
 // Style says how to write to a terminal, or to something that is none.
@@ -74,13 +76,13 @@ func (s Style) wrap(line string, indent int) string {
 	var out strings.Builder
 	columns, room := 0, max(s.Width, indent+20)
 	for i, word := range phrases(line) {
-		wide := visible(strings.TrimRight(word, " "))
+		wide := layout.Width(strings.TrimRight(word, " "))
 		if i > 0 && columns+wide > room && columns > indent {
 			out.WriteString("\n" + strings.Repeat(" ", indent))
 			columns = indent
 		}
 		out.WriteString(word)
-		columns += visible(word)
+		columns += layout.Width(word)
 	}
 	return out.String()
 }
@@ -98,22 +100,6 @@ func phrases(line string) (all []string) {
 		all = append(all, word)
 	}
 	return all
-}
-
-// visible counts the characters of a text without its colours.
-func visible(text string) (n int) {
-	escape := false
-	for _, r := range text {
-		switch {
-		case r == '\x1b':
-			escape = true
-		case escape:
-			escape = r != 'm'
-		default:
-			n++
-		}
-	}
-	return n
 }
 
 // clip cuts a line at the style's width, colours not counted.

@@ -6,6 +6,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
@@ -15,8 +16,8 @@ import (
 
 // measurements are the figures of a repetition or a matrix, with the caveats that a reader needs beside them.
 type measurements struct {
-	table   figures.Table
-	grids   []figures.Grid
+	groups  figures.Table
+	tables  []table.Table
 	caveats []string
 }
 
@@ -45,8 +46,8 @@ func (s *Series) measure() *measurements {
 			runs = append(runs, compare.Run{Document: document, Settings: r.Scenario.Settings()})
 		}
 	}
-	table := figures.New(axes, cells)
-	s.measured = &measurements{table, compare.Tables(table, summaries), compare.Caveats(runs)}
+	groups := figures.New(axes, cells)
+	s.measured = &measurements{groups, compare.Tables(groups, summaries), compare.Caveats(runs)}
 	return s.measured
 }
 
@@ -57,22 +58,16 @@ func hasFigures(run *summary.Summary) bool {
 }
 
 func (m *measurements) text(width int) (text string) {
-	for _, g := range m.grids {
-		text += g.Text(width)
-	}
-	for _, note := range figures.Legend(m.grids) {
-		text += note + "\n"
+	for _, t := range m.tables {
+		text += t.Text(width)
 	}
 	return text
 }
 
 // markdown leaves at least half of a step summary to the list of runs.
 func (m *measurements) markdown() (text string) {
-	for _, g := range m.grids {
-		text += g.Markdown(ci.MarkdownBytes/3 - len(text))
-	}
-	for _, note := range figures.Legend(m.grids) {
-		text += escape.Markdown(note) + "\n\n"
+	for _, t := range m.tables {
+		text += t.Markdown(ci.MarkdownBytes/3 - len(text))
 	}
 	for _, caveat := range m.caveats {
 		text += "Warning: " + escape.Markdown(summary.Clip(caveat, 600)) + "\n\n"
@@ -99,7 +94,7 @@ type spreadLine struct {
 }
 
 func (m *measurements) lines() (lines []groupLine) {
-	for _, g := range m.table.Groups {
+	for _, g := range m.groups.Groups {
 		line := groupLine{Scenario: g.Scenario, Settings: g.Settings, Runs: len(g.Runs), Metrics: map[string]spreadLine{}}
 		for _, name := range g.AllMetrics() {
 			if spread := g.Spread(name); spread.Measured > 0 {

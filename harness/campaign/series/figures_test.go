@@ -16,8 +16,9 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -107,7 +108,7 @@ func TestLayout(t *testing.T) {
 			err = os.WriteFile(path, []byte(text.String()), 0o644)
 		}
 		want, unread := os.ReadFile(path)
-		if err != nil || unread != nil || text.String() != string(want) || figures.IsWider(text.String(), cmp.Or(s.Width, logWidth)) {
+		if err != nil || unread != nil || text.String() != string(want) || layout.IsWider(text.String(), cmp.Or(s.Width, table.LogWidth)) {
 			t.Errorf("%s differs, or is too wide (make golden rewrites it): %v, %v\n%s", path, err, unread, &text)
 		}
 	}

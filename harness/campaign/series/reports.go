@@ -12,9 +12,9 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
-	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
 	"github.com/whitewater-kv/whitewater/reports/compare"
@@ -177,7 +177,7 @@ func (s *Series) table() (rows [][]string) {
 
 // label is the name of a job without the settings that all cells share.
 func (s *Series) label(name string) string {
-	for setting := range strings.FieldsSeq(s.measure().table.Fixed) {
+	for setting := range strings.FieldsSeq(s.measure().groups.Fixed) {
 		name = strings.TrimSuffix(strings.Replace(name+" ", " "+setting+" ", " ", 1), " ")
 	}
 	return name
@@ -192,7 +192,7 @@ func (s *Series) text() string {
 			}
 		}
 	}
-	add("fixed", s.measure().table.Fixed)
+	add("fixed", s.measure().groups.Fixed)
 	add("warning", append([]string{s.warning()}, s.measure().caveats...)...)
 	add("untested", s.untested()...)
 	if s.Page != nil && s.Page.Path != "" {
@@ -207,11 +207,8 @@ func (s *Series) text() string {
 		add("", next.Purpose)
 	}
 	verdict := fmt.Sprintf("\n%s  %s: %s\n", reports.Word(s.exit()), s.What, s.tally())
-	return s.measure().text(cmp.Or(s.Width, logWidth)) + s.workText() + verdict + layout.Fields(lines, "", s.Width, "index", "compare", "next")
+	return s.measure().text(cmp.Or(s.Width, table.LogWidth)) + s.workText() + verdict + layout.Fields(lines, "", s.Width, "index", "compare", "next")
 }
-
-// logWidth limits the tables of figures if there is no terminal.
-const logWidth = 120
 
 // nextStep is that of the first run that ended as the series did; nil after a pass.
 func (s *Series) nextStep() *summary.Step {
@@ -248,13 +245,13 @@ func (s *Series) warning() string { return notAgain(s.Replays, s.results...) }
 func (s *Series) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### %s %s\n\n%s\n\n", campaign.Mark(s.exit()), s.What, s.tally())
-	if fixed := s.measure().table.Fixed; fixed != "" {
+	if fixed := s.measure().groups.Fixed; fixed != "" {
 		fmt.Fprintf(&b, "Fixed: %s\n\n", escape.Markdown(fixed))
 	}
 	b.WriteString(s.measure().markdown())
-	runs := figures.Grid{Rows: [][]string{{"", "run", "verdict", "reason"}}, Labels: 4}
+	runs := table.Table{Columns: table.Words("", "run", "verdict", "reason")}
 	for _, r := range s.results {
-		runs.Rows = append(runs.Rows, []string{campaign.Mark(r.Exit()), s.label(r.Name), reports.Word(r.Exit()), summary.Clip(titled(r), 300)})
+		runs.Add(campaign.Mark(r.Exit()), s.label(r.Name), reports.Word(r.Exit()), summary.Clip(titled(r), 300))
 	}
 	b.WriteString(runs.Markdown(ci.MarkdownBytes / 2))
 	if len(s.left()) > 0 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -36,14 +37,11 @@ func (g Group) Spread(name string) Spread {
 	return Spread{Median: median, Min: values[0], Max: values[n-1], Measured: n, Runs: len(g.Runs)}
 }
 
-// Missing stands for a metric that no run of a group has.
-const Missing = "–"
-
 // ShowMedian formats the median. If some runs lack the metric, it adds how many have it: "1.20 s [2/3]".
 func (s Spread) ShowMedian() string {
 	switch s.Measured {
 	case 0:
-		return Missing
+		return table.Missing
 	case s.Runs:
 		return s.Median.String()
 	}
@@ -53,7 +51,7 @@ func (s Spread) ShowMedian() string {
 // cells formats the median, the minimum, and the maximum.
 func (s Spread) cells() []string {
 	if s.Measured == 0 {
-		return []string{Missing, Missing, Missing}
+		return []string{table.Missing, table.Missing, table.Missing}
 	}
 	return []string{s.ShowMedian(), s.Min.String(), s.Max.String()}
 }

@@ -48,3 +48,36 @@ func wrapped(text string, room int) (lines []string) {
 	}
 	return lines
 }
+
+// Width counts the characters of a text without its colours.
+func Width(text string) (n int) {
+	escape := false
+	for _, r := range text {
+		switch {
+		case r == '\x1b':
+			escape = true
+		case escape:
+			escape = r != 'm'
+		default:
+			n++
+		}
+	}
+	return n
+}
+
+// IsWider reports whether any line of a text is longer than width.
+func IsWider(text string, width int) bool {
+	return slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return Width(line) > width })
+}
+
+// Fill joins as many parts in each line as fit.
+func Fill(parts []string, separator string, width int) (lines []string) {
+	for len(parts) > 0 {
+		n := 1
+		for n < len(parts) && Width(strings.Join(parts[:n+1], separator)) <= width {
+			n++
+		}
+		lines, parts = append(lines, strings.Join(parts[:n], separator)), parts[n:]
+	}
+	return lines
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -15,10 +16,10 @@ import (
 const briefErrors, fullErrors = 3, 50
 
 // errors has the classes of errors, the most common first.
-func (b *builder) errors() Table {
-	t := Table{Title: "Errors", Columns: []Column{
-		key("error"), {Name: "count"}, {Name: "effect", Text: true}, {Name: "members", Text: true}, {Name: "from"}, {Name: "until"},
-	}}
+func (b *builder) errors() table.Table {
+	t := table.Table{Title: "Errors", Columns: slices.Concat(
+		table.Keys("error"), table.Numbers("count"), table.Words("effect", "members"), table.Numbers("from", "until"),
+	)}
 	all := b.Errors
 	if most := b.limit(briefErrors, fullErrors); len(all) > most {
 		all = append(all[:most-1:most-1], sum(all[most-1:]))
@@ -34,9 +35,9 @@ func (b *builder) errors() Table {
 		if len(e.Nodes) > 1 && len(e.Nodes) == len(b.Meta.Nodes) {
 			members = "all"
 		}
-		t.Rows = append(t.Rows, cells(e.Class, claims.Thousands(e.Count), effect, members, b.second(e.From), b.second(e.Until)))
+		t.Add(e.Class, claims.Thousands(e.Count), effect, members, b.second(e.From), b.second(e.Until))
 	}
-	return t.withoutEmptyColumns()
+	return t.WithoutEmptyColumns()
 }
 
 // sum returns one line for several classes of errors.

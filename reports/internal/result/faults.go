@@ -1,10 +1,12 @@
 package result
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -14,12 +16,12 @@ import (
 const briefFaults = 8
 
 // faults has what each fault did. If some are left out, a last row has the worst times of all.
-func (b *builder) faults() Table {
-	times := append(numbers("recovery", "failover", "catchup"), extras("leader_gap")...)
-	t := Table{Title: "Faults", Columns: slices.Concat([]Column{key("fault")}, numbers("at", "for", "errors"), times)}
-	t.Columns = append(t.Columns, Column{Name: "variant", Text: true, Extra: true})
+func (b *builder) faults() table.Table {
+	times := append(table.Numbers("recovery", "failover", "catchup"), table.Extras("leader_gap")...)
+	t := table.Table{Title: "Faults", Columns: slices.Concat(table.Keys("fault"), table.Numbers("at", "for", "errors"), times)}
+	t.Columns = append(t.Columns, table.Column{Name: "variant", Text: true, Extra: true})
 	if b.full {
-		t.Columns = append(t.Columns, Column{Name: "back at 90 %"}, Column{Name: "evidence", Text: true})
+		t.Columns = append(t.Columns, table.Column{Name: "back at 90 %"}, table.Column{Name: "evidence", Text: true})
 	}
 	for _, f := range b.Worst(b.limit(briefFaults, summary.FaultsShown)) {
 		t.Rows = append(t.Rows, b.faultRow(f)[:len(t.Columns)])
@@ -27,23 +29,23 @@ func (b *builder) faults() Table {
 	if i := slices.IndexFunc(b.Faults, hadNoEffect); i >= 0 && !b.full && evidence(b.Faults[i]) != "" {
 		t.Notes = append(t.Notes, b.Faults[i].Name+": "+evidence(b.Faults[i]))
 	}
-	t.explain("≥", "it wasn't seen to end")
-	t.explain("≤", "no write was sent for a part of that time")
+	t.Explain("≥", "it wasn't seen to end")
+	t.Explain("≤", "no write was sent for a part of that time")
 	if omitted := len(b.Faults) - len(t.Rows); omitted > 0 {
-		worst := slices.Concat(cells("worst of all", "", "", ""), b.figures("%s.max", times), cells("", "", ""))
+		worst := slices.Concat(table.Cells(fmt.Sprint("worst of all ", len(b.Faults)), "", "", ""), b.figures("%s.max", times), table.Cells("", "", ""))
 		t.Rows = append(t.Rows, worst[:len(t.Columns)])
 		t.Notes = append(t.Notes, plural(omitted, "fault")+" with shorter times left out")
 	}
-	return t.withoutEmptyColumns()
+	return t.WithoutEmptyColumns()
 }
 
 // faultRow has a cell for each column of a full result.
-func (b *builder) faultRow(f summary.Fault) []Cell {
+func (b *builder) faultRow(f summary.Fault) []table.Cell {
 	variant := summary.Clip(f.Shape, 40)
 	f.Shape = ""
-	name, errors, recovery, back := Cell{Text: b.Describe(f.Fault)}, claims.NoFigure, showRecovery(f), summary.ShowRecovery(f.Back)
+	name, errors, recovery, back := b.Describe(f.Fault), table.Missing, showRecovery(f), summary.ShowRecovery(f.Back)
 	if hadNoEffect(f) {
-		name, recovery = Cell{Text: name.Text + ": no effect", Alarm: true}, claims.NoFigure
+		name, recovery = name+": no effect", table.Missing
 	}
 	if f.Sent > 0 {
 		errors = units.ShowShare(float64(f.Errors) / float64(f.Sent))
@@ -52,9 +54,9 @@ func (b *builder) faultRow(f summary.Fault) []Cell {
 		back = "never fell"
 	}
 	catchUp, _, _ := strings.Cut(summary.ShowCatchUp(f), " (") // without the member's name
-	return slices.Concat(
-		[]Cell{name}, cells(b.Moment(f.Begin()), claims.ShowDuration(f.Over()-f.Begin()), errors),
-		cells(recovery, summary.ShowFailover(f), catchUp, claims.ShowDuration(f.LeaderGap)), cells(variant, back, evidence(f)),
+	return table.Cells(
+		name, b.Moment(f.Begin()), claims.ShowDuration(f.Over()-f.Begin()), errors,
+		recovery, summary.ShowFailover(f), catchUp, claims.ShowDuration(f.LeaderGap), variant, back, evidence(f),
 	)
 }
 

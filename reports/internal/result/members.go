@@ -4,23 +4,24 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // members has what each member served and used during the whole load.
-func (b *builder) members() Table {
-	measured := slices.Concat(numbers("rate", "errors", "p50", "p99", "unavailable"), extras("memory", "cpu_per_op", "max", "fsync.p99", "database"))
+func (b *builder) members() table.Table {
+	measured := slices.Concat(table.Numbers("rate", "errors", "p50", "p99", "unavailable"), table.Extras("memory", "cpu_per_op", "max", "fsync.p99", "database"))
 	if b.full {
-		measured = append(measured, extras("heap", "written_per_op", "fsync.mean", "commit.mean", "commit.p99")...)
+		measured = append(measured, table.Extras("heap", "written_per_op", "fsync.mean", "commit.mean", "commit.p99")...)
 	}
-	t := Table{Title: "Members", Columns: slices.Concat([]Column{key("member"), {Name: "release", Text: true}}, measured)}
+	t := table.Table{Title: "Members", Columns: slices.Concat(table.Keys("member"), table.Words("release"), measured)}
 	for _, m := range b.Latency.Members {
 		figures := b.figures("%s{member="+string(m.Node)+"}", measured)
-		if slices.ContainsFunc(figures, func(c Cell) bool { return c.Figure != "" }) {
-			t.Rows = append(t.Rows, append(cells(summary.Clip(string(m.Node), 40), b.release(m.Node)), figures...))
+		if slices.ContainsFunc(figures, func(c table.Cell) bool { return c.Figure != "" }) {
+			t.Rows = append(t.Rows, append(table.Cells(summary.Clip(string(m.Node), 40), b.release(m.Node)), figures...))
 		}
 	}
-	return t.withoutEmptyColumns()
+	return t.WithoutEmptyColumns()
 }
 
 // release returns the release that a member was last moved to, or "" if it kept its own.
@@ -34,12 +35,12 @@ func (b *builder) release(node history.NodeID) (release string) {
 }
 
 // membersByPhase shows whose clients noticed the faults.
-func (b *builder) membersByPhase() Table {
-	t := Table{Title: "Members by phase", Columns: slices.Concat([]Column{key("member"), key("phase")}, b.speedColumns())}
+func (b *builder) membersByPhase() table.Table {
+	t := table.Table{Title: "Members by phase", Columns: slices.Concat(table.Keys("member", "phase"), b.speedColumns())}
 	for _, m := range b.Latency.Members {
 		if b.hasPhases() {
 			t.Rows = append(t.Rows, b.speedRows(summary.Clip(string(m.Node), 40), "all", phases, string(m.Node))...)
 		}
 	}
-	return t.withoutEmptyColumns()
+	return t.WithoutEmptyColumns()
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -12,23 +13,23 @@ import (
 
 var phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
 
-func (b *builder) latencyColumns() []Column {
+func (b *builder) latencyColumns() []table.Column {
 	if b.full {
-		return slices.Concat(numbers("p50", "p90", "p99"), extras("p99.9", "p99.99"), numbers("max", "mean"))
+		return slices.Concat(table.Numbers("p50", "p90", "p99"), table.Extras("p99.9", "p99.99"), table.Numbers("max", "mean"))
 	}
-	return append(numbers("p50", "p90", "p99", "max"), extras("mean")...)
+	return append(table.Numbers("p50", "p90", "p99", "max"), table.Extras("mean")...)
 }
 
-func (b *builder) speedColumns() []Column {
-	return append(numbers("rate", "errors"), b.latencyColumns()...)
+func (b *builder) speedColumns() []table.Column {
+	return append(table.Numbers("rate", "errors"), b.latencyColumns()...)
 }
 
 // briefOperations is the most kinds of operations that have rows in a brief result.
 const briefOperations = 5
 
 // operations has each kind of operation by phase, the whole load, and the workload's own figures.
-func (b *builder) operations() Table {
-	t := Table{Title: "Operations", Columns: slices.Concat([]Column{key("operation"), key("phase")}, b.speedColumns())}
+func (b *builder) operations() table.Table {
+	t := table.Table{Title: "Operations", Columns: slices.Concat(table.Keys("operation", "phase"), b.speedColumns())}
 	ops := b.Latency.Ops[:min(len(b.Latency.Ops), b.limit(briefOperations, len(b.Latency.Ops)))]
 	ofEach, ofAll := []string{latency.All}, []string{latency.All}
 	if b.hasPhases() && b.full {
@@ -44,15 +45,15 @@ func (b *builder) operations() Table {
 	}
 	for _, lag := range []string{"watch.lag", "expiry.lag"} {
 		if _, measured := b.document.Measure(lag + ".max"); measured {
-			t.Rows = append(t.Rows, slices.Concat(cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".%s", b.latencyColumns())))
+			t.Rows = append(t.Rows, slices.Concat(table.Cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".%s", b.latencyColumns())))
 		}
 	}
 	if phase := b.Typical(latency.All); !b.full && b.queued(phase) {
-		t.Rows = append(t.Rows, slices.Concat(cells("from sending", b.phaseLabel(phase), "", ""), b.sent(latency.All, phase)))
+		t.Rows = append(t.Rows, slices.Concat(table.Cells("from sending", b.phaseLabel(phase), "", ""), b.sent(latency.All, phase)))
 	}
-	t = t.withoutEmptyColumns()
-	t.explain("≥", "some got no response")
-	t.explain(claims.NoFigure, "too few samples")
+	t = t.WithoutEmptyColumns()
+	t.Explain("≥", "some got no response")
+	t.Explain(table.Missing, "too few samples")
 	if rarer := len(b.Latency.Ops) - len(ops); rarer > 0 {
 		t.Notes = append(t.Notes, fmt.Sprintf("%d rarer kinds left out", rarer))
 	}
@@ -72,22 +73,22 @@ func (b *builder) phaseLabel(phase string) string {
 }
 
 // speedRows returns a row for each phase in which the operation was due. If a member is named, the figures are its own.
-func (b *builder) speedRows(label, op string, phases []string, member string) (rows [][]Cell) {
+func (b *builder) speedRows(label, op string, phases []string, member string) (rows [][]table.Cell) {
 	for _, phase := range phases {
 		scope := phase
 		if member != "" {
 			scope += ",member=" + member
 		}
 		figures := b.figures(op+".%s{"+scope+"}", b.speedColumns())
-		if slices.ContainsFunc(figures, func(c Cell) bool { return c.Figure != "" }) {
-			rows = append(rows, append(cells(label, b.phaseLabel(phase)), figures...))
+		if slices.ContainsFunc(figures, func(c table.Cell) bool { return c.Figure != "" }) {
+			rows = append(rows, append(table.Cells(label, b.phaseLabel(phase)), figures...))
 		}
 	}
 	return rows
 }
 
 // figures returns a cell for each column, by putting its name into the format of a figure's name.
-func (b *builder) figures(format string, columns []Column) (row []Cell) {
+func (b *builder) figures(format string, columns []table.Column) (row []table.Cell) {
 	for _, column := range columns {
 		row = append(row, b.figure(fmt.Sprintf(format, column.Name)))
 	}
@@ -102,7 +103,7 @@ func (b *builder) queued(phase string) bool {
 }
 
 // sent returns the latencyColumns of an operation, without the time that it waited to be sent.
-func (b *builder) sent(op, phase string) (row []Cell) {
+func (b *builder) sent(op, phase string) (row []table.Cell) {
 	h := b.Latency.Latency(op, phase, latency.Send)
 	for _, column := range b.latencyColumns() {
 		c, _ := claims.ParseName(column.Name) // they are all metrics
@@ -110,22 +111,31 @@ func (b *builder) sent(op, phase string) (row []Cell) {
 		if column.Name == "mean" {
 			text = claims.ShowMean(h)
 		}
-		row = append(row, Cell{Text: text})
+		row = append(row, table.Cell{Text: text})
 	}
 	return row
 }
 
 // fromSending has the latencies of an open loop as a closed loop would have measured them.
-func (b *builder) fromSending() Table {
-	t := Table{Title: "Latency from sending", Columns: slices.Concat([]Column{key("from sending"), key("phase")}, b.latencyColumns())}
+func (b *builder) fromSending() table.Table {
+	t := table.Table{Title: "Latency from sending", Columns: slices.Concat(table.Keys("from sending", "phase"), b.latencyColumns())}
 	for _, op := range b.Latency.Ops {
 		for _, phase := range phases {
 			if b.Latency.Open && b.Latency.Count(latency.Filter{Op: op, Phase: phase, Outcomes: latency.Waited}) > 0 {
-				t.Rows = append(t.Rows, append(cells(op, b.phaseLabel(phase)), b.sent(op, phase)...))
+				t.Rows = append(t.Rows, append(table.Cells(op, b.phaseLabel(phase)), b.sent(op, phase)...))
 			}
 		}
 	}
-	return t.withoutEmptyColumns()
+	return t.WithoutEmptyColumns()
+}
+
+// Work returns the work that some simulations have counted.
+func Work(runs ...*summary.Summary) table.Table {
+	t := table.Table{Title: "Work", Columns: append(table.Keys(summary.WorkHeads[0]), table.Numbers(summary.WorkHeads[1:]...)...)}
+	for _, row := range summary.WorkRows(runs...) {
+		t.Add(row...)
+	}
+	return t
 }
 
 // Histogram is the distribution of all operations' latencies.

@@ -5,22 +5,23 @@
 package result
 
 import (
-	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // Result has the blocks that follow the verdict, in their order.
 type Result struct {
 	Tested     []summary.Scope
-	Operations Table
+	Operations table.Table
+	Work       table.Table // that a simulation has counted
 	Histogram  Histogram
 	Gaps       []summary.Scope
-	Faults     Table
-	Members    Table
-	Errors     Table
+	Faults     table.Table
+	Members    table.Table
+	Errors     table.Table
 	Observed   []summary.Scope
 	// Only a full result has these.
-	FromSending, MembersByPhase Table
+	FromSending, MembersByPhase table.Table
 }
 
 // Brief returns the default result, whose tables keep their most important rows.
@@ -40,7 +41,7 @@ func build(s *summary.Summary, full bool) Result {
 		return Result{}
 	}
 	b := &builder{s, s.Document(), full}
-	r := Result{Tested: b.tested(), Errors: b.errors(), Observed: b.withoutDetails(b.Observed())}
+	r := Result{Tested: b.tested(), Work: Work(s), Errors: b.errors(), Observed: b.withoutDetails(b.Observed())}
 	if s.Timed() {
 		r.Operations, r.Histogram, r.Gaps, r.Faults, r.Members = b.operations(), b.histogram(), b.gaps(), b.faults(), b.members()
 	}
@@ -64,10 +65,10 @@ func (b *builder) limit(brief, full int) int {
 }
 
 // figure returns the cell of the figure that a claim with this name would be about.
-func (b *builder) figure(name string) Cell {
+func (b *builder) figure(name string) table.Cell {
 	quantity, known := b.document.Measure(name)
 	if !known {
-		return Cell{Text: claims.NoFigure}
+		return table.Cell{Text: table.Missing}
 	}
-	return Cell{Text: quantity.String(), Figure: name}
+	return table.Cell{Text: quantity.String(), Figure: name}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/internal/result"
@@ -124,7 +125,7 @@ func TestTheWorstFaultsAreShown(t *testing.T) {
 	s.Faults = slices.Repeat(s.Faults, 10)
 	s.Faults[25].CatchUp = []summary.CatchUp{{Node: "n2", Took: 30 * time.Second}}
 	rows := result.Brief(s).Faults.Rows
-	if len(rows) != 9 || !slices.Contains(slices.Concat(rows...), result.Cell{Text: "30.0 s"}) {
+	if len(rows) != 9 || !slices.Contains(slices.Concat(rows...), table.Cell{Text: "30.0 s"}) {
 		t.Errorf("got %v", rows)
 	}
 }

@@ -1,0 +1,59 @@
+package table
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func example() Table {
+	t := Table{Columns: slices.Concat(Keys("operation", "phase"), Numbers("rate", "p99"), Extras("mean", "unmeasured"), Words(""))}
+	t.Add("read", "quiet", "150/s", "4 ms", "1 ms", Missing, "")
+	t.Add("read", "faulty", "90/s", "≥ 2 s", "≥ 1 s", Missing, "")
+	t.Add("a name that is \x1b[2Jmuch too long", "quiet", "1/s", "|", "2 ms", Missing, "")
+	t.Explain("≥", "a lower bound")
+	t.Explain("≤", "an upper bound")
+	return t.WithoutEmptyColumns()
+}
+
+func TestText(t *testing.T) {
+	for width, want := range map[int]string{
+		80: `
+operation                         phase    rate    p99   mean
+read                              quiet   150/s   4 ms   1 ms
+                                  faulty   90/s  ≥ 2 s  ≥ 1 s
+a name that is ·[2Jmuch too long  quiet     1/s      |   2 ms
+≥ = a lower bound
+`,
+		40: `
+operation                 phase    rate
+read                      quiet   150/s
+                          faulty   90/s
+a name that is ·[2Jmuch too long
+                          quiet     1/s
+
+operation                 phase     p99
+read                      quiet    4 ms
+                          faulty  ≥ 2 s
+a name that is ·[2Jmuch too long
+                          quiet       |
+≥ = a lower bound
+`,
+	} {
+		if got := example().Text(width); got != want {
+			t.Errorf("at %d columns:%s", width, got)
+		}
+	}
+	if parts := example().Parts(40, true); len(parts) != 3 || !strings.HasSuffix(parts[2][0], "mean") {
+		t.Errorf("the extra column is missing: %q", parts)
+	}
+}
+
+func TestMarkdown(t *testing.T) {
+	if got := example().Markdown(1000); !strings.Contains(got, "|---|---|--:|--:|--:|\n") || !strings.Contains(got, `| 1/s | \| | 2 ms |`) {
+		t.Error(got)
+	}
+	if got := example().Markdown(80); !strings.Contains(got, "| 1 ms |\n\n… and 2 more rows\n\n≥ = a lower bound") {
+		t.Error(got)
+	}
+}

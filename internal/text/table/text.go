@@ -1,0 +1,107 @@
+package table
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
+)
+
+// LogWidth limits tables if there is no terminal.
+const LogWidth = 120
+
+const (
+	gutter    = "  " // between columns
+	widestKey = 24   // in a table that doesn't fit; a longer name gets a line of its own
+)
+
+// Text returns the table's parts and its notes, each part after a blank line.
+func (t Table) Text(width int) (text string) {
+	for _, lines := range t.Parts(width, false) {
+		text += "\n" + strings.Join(lines, "\n") + "\n"
+	}
+	for _, line := range layout.Fill(t.Notes, " · ", width) {
+		text += escape.Terminal(line) + "\n"
+	}
+	return text
+}
+
+// Parts returns the lines of a table, beginning with its head. Columns beyond the width continue in another part, which repeats the keys.
+// Extra columns only begin one if all are asked for.
+func (t Table) Parts(width int, all bool) (parts [][]string) {
+	if len(t.Rows) == 0 {
+		return nil
+	}
+	widths := t.widths()
+	used := func(from, to int) (sum int) {
+		for _, w := range widths[from:to] {
+			sum += w + len(gutter)
+		}
+		return sum
+	}
+	keys, needed := t.count(func(c Column) bool { return c.Key }), t.count(func(c Column) bool { return !c.Extra })
+	for i := 0; i < keys && used(0, needed)-len(gutter) > width; i++ {
+		widths[i] = min(widths[i], max(widestKey, utf8.RuneCountInString(t.Columns[i].Name)))
+	}
+	for from, to := keys, 0; from < needed || all && from < len(widths); from = to {
+		to = from + 1
+		for to < len(widths) && used(0, keys)+used(from, to+1)-len(gutter) <= width {
+			to++
+		}
+		part := t.Select(func(i int) bool { return i < keys || from <= i && i < to })
+		parts = append(parts, part.lines(slices.Concat(widths[:keys], widths[from:to]), keys))
+	}
+	return parts
+}
+
+// count returns the position after the last column of a kind.
+func (t Table) count(kind func(Column) bool) (n int) {
+	for i, column := range t.Columns {
+		if kind(column) {
+			n = i + 1
+		}
+	}
+	return n
+}
+
+func (t Table) widths() []int {
+	widths := make([]int, len(t.Columns))
+	for i, column := range t.Columns {
+		widths[i] = utf8.RuneCountInString(column.Name)
+		for _, row := range t.Rows {
+			widths[i] = max(widths[i], utf8.RuneCountInString(row[i].Text))
+		}
+	}
+	return widths
+}
+
+// lines lays out the head and the rows. A row leaves out the first keys that it shares with the one above, but never its last.
+func (t Table) lines(widths []int, keys int) (lines []string) {
+	var head []Cell
+	for _, column := range t.Columns {
+		head = append(head, Cell{Text: column.Name})
+	}
+	for n, row := range slices.Concat([][]Cell{head}, t.Rows) {
+		line, shared := "", n > 1
+		for i, cell := range row {
+			text := escape.Terminal(cell.Text)
+			shared = shared && i < keys-1 && cell == t.Rows[n-2][i]
+			if shared {
+				text = ""
+			}
+			switch spare := widths[i] - utf8.RuneCountInString(text); {
+			case spare < 0:
+				lines = append(lines, line+text)
+				line = strings.Repeat(" ", utf8.RuneCountInString(line)+widths[i]) + gutter
+			case t.Columns[i].Text:
+				line += text + strings.Repeat(" ", spare) + gutter
+			default:
+				line += strings.Repeat(" ", spare) + text + gutter
+			}
+		}
+		lines = append(lines, strings.TrimRight(line, " "))
+	}
+	return lines
+}
