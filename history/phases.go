@@ -17,8 +17,9 @@ type Phase struct {
 //
 // Recovery follows. It lasts until no Outage has begun for ForGood, and from the end of the last one until the first second in which
 // nothing is waiting from before, as many operations succeed as are due (within a tenth), and every member that is asked answers; and
-// in that second until nothing has been waiting for longer than a tenth of it, or its end. A later outage is a recovery of its own,
-// which begins a second earlier because of the operations that were under way. PhaseOf says to which span an operation belongs.
+// in that second until nothing has been waiting for longer than a tenth of it and every member has begun to answer, or its end.
+// A later outage is a recovery of its own, which begins a second earlier because of the operations that were under way. PhaseOf says
+// to which span an operation belongs.
 func Phases(h *History) []Phase {
 	p := NewPhaser(h.Faults, h.Meta.LoadStart, h.End())
 	for i := range h.Ops {

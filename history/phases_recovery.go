@@ -93,7 +93,7 @@ func (b *backlog) add(op timing) {
 func (b *backlog) recovered() time.Duration {
 	for i := range int(recoveryLimit / step) {
 		if end := i + int(second/step); b.good(i, end) {
-			for i < end && total(b.queued[:i+1]) > 0 {
+			for i < end && (total(b.queued[:i+1]) > 0 || b.starting(i, end)) {
 				i++
 			}
 			return b.healed + time.Duration(i)*step
@@ -118,6 +118,21 @@ func (b *backlog) good(first, end int) bool {
 		}
 	}
 	return true
+}
+
+// starting reports whether a member's next requests from a step on still fail, because it hasn't answered any since the healing.
+func (b *backlog) starting(from, end int) bool {
+	for _, calls := range b.calls {
+		for i, count := range calls[:end] {
+			if i >= from && count.ok < count.calls {
+				return true
+			}
+			if count.ok > 0 {
+				break
+			}
+		}
+	}
+	return false
 }
 
 func total(counts []int) (sum int) {

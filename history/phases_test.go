@@ -48,6 +48,14 @@ func TestPhases(t *testing.T) {
 		{"no fault", nil, prompt, "quiet 1s..31s"},
 		{"a fault that nobody notices", []Fault{fault(10*s, 12*s)}, prompt,
 			"quiet 1s..10s, faulty 10s..12s, quiet 12s..31s"},
+		{"a restarted member briefly refuses connections", []Fault{fault(10*s, 12*s)},
+			func(node NodeID, due time.Duration) (time.Duration, Outcome) {
+				if node == "n2" {
+					return refused(10*s, 12*s+s/5)(node, due)
+				}
+				return prompt(node, due)
+			},
+			"quiet 1s..10s, faulty 10s..12s, recovery 12s..12.2s, quiet 12.2s..31s"},
 		{"all wait until three seconds after healing", []Fault{fault(10*s, 12*s)},
 			func(_ NodeID, due time.Duration) (time.Duration, Outcome) {
 				if due >= 10*s && due < 15*s {
@@ -74,7 +82,7 @@ func TestPhases(t *testing.T) {
 				}
 				return due + s/100, OK
 			},
-			"quiet 1s..10s, faulty 10s..12s, recovery 12s..15.8s, quiet 15.8s..31s"},
+			"quiet 1s..10s, faulty 10s..12s, recovery 12s..16s, quiet 16s..31s"},
 		{"nothing works again", []Fault{fault(10*s, 12*s)},
 			func(_ NodeID, due time.Duration) (time.Duration, Outcome) {
 				if due >= 10*s {
