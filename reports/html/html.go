@@ -40,7 +40,7 @@ func WriteFrom(w io.Writer, s *summary.Summary, folder string) error {
 		}
 		more = []string{"story.css", "timeline.js"}
 	}
-	if p.WorkSection = workOf(s); p.WorkSection != nil {
+	if s.Work != nil {
 		more = append(more, "work.css")
 	}
 	return write(w, "report.gohtml", "uPlot.iife.min.js", p, data, more...)

@@ -20,8 +20,8 @@ import (
 // page is the report as the template sees it: text, ready to be shown.
 type page struct {
 	*summary.Summary
-	WorkSection  *workSection // nil = the run has counted no work
-	Tone         string       // "good", "bad", "open": the verdict's colour
+	Flames       []flame
+	Tone         string // "good", "bad", "open": the verdict's colour
 	TimelineData template.JS
 	Cause        *causeView
 	Gaps         []history.Coverage // those beside the verdict; the coverage record has all of them
@@ -87,7 +87,7 @@ func newPage(s *summary.Summary, folder string) *page {
 	}
 	p.Facts, p.Cause = facts(s), newCauseView(s.Cause)
 	p.Overview = newOverview(s, folder)
-	p.Full = result.Full(s)
+	p.Full, p.Flames = result.Full(s), workFlames(s)
 	p.Gaps = briefGaps(s)
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {

@@ -9,13 +9,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// workSection is the work of a run.
-type workSection struct {
-	Heads  []string
-	Rows   [][]string
-	Flames []flame
-}
-
 // flame is a flame graph, with callers above their callees.
 type flame struct {
 	Title  string
@@ -44,20 +37,17 @@ const (
 	deepest   = 40
 )
 
-func workOf(s *summary.Summary) *workSection {
-	if s.Work == nil {
+// workFlames returns the flame graphs of a run whose work was profiled.
+func workFlames(s *summary.Summary) (all []flame) {
+	if s.Work == nil || s.Profile == nil {
 		return nil
-	}
-	section := &workSection{Heads: summary.WorkHeads, Rows: summary.WorkRows(s)}
-	if s.Profile == nil {
-		return section
 	}
 	for _, kind := range []work.Kind{work.Instructions, work.Allocated, work.Syncs} {
 		if f := flameOf(work.Kinds[kind].Title, kind, s.Profile.Tree(kind)); len(f.Boxes) > 0 {
-			section.Flames = append(section.Flames, f)
+			all = append(all, f)
 		}
 	}
-	return section
+	return all
 }
 
 func flamesOf(c *compare.Comparison) (all []flame) {
