@@ -159,9 +159,6 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
 	j.trimInterval(f.Recording)
-	if c.Metric.Name == "rate" && c.Unit == Rate && j.final && !math.IsNaN(j.Value) {
-		j.Value = f.Recording.Rate(c.Op, c.Phase) // as reports show it; the interval only rests on whole seconds
-	}
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
 	}

@@ -22,9 +22,15 @@ var lagMetrics = []definition{
 	{Metric{Name: "expiry.lag.mean", Unit: Duration, WholeRun: true, Timeless: true, Doc: "mean expiry lag"}, (*Judged).expiryLag},
 }
 
-func (j *Judged) watchLag(f Facts) { j.distribution(f.WatchLag, "no watched write") }
+func (j *Judged) watchLag(f Facts) { j.lag(f.WatchLag, "no watched write") }
 
-func (j *Judged) expiryLag(f Facts) { j.distribution(f.ExpiryLag, "no lease expired") }
+func (j *Judged) expiryLag(f Facts) { j.lag(f.ExpiryLag, "no lease expired") }
+
+// lag is distribution, but reports leave out a percentile with too few samples unless it is claimed.
+func (j *Judged) lag(h *latency.Histogram, nothing string) {
+	j.distribution(h, nothing)
+	j.unsupported = j.Expr == "" && j.N > 0 && j.Metric.Quantile > 0 && !h.Supports(j.Metric.Quantile)
+}
 
 // distribution measures the metric's quantile of some times, or their mean if it has none.
 func (j *Judged) distribution(h *latency.Histogram, nothing string) {

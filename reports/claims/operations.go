@@ -54,7 +54,7 @@ func (j *Judged) percentile(f Facts) {
 		return
 	}
 	j.estimate(s, quantile(q))
-	j.centerOn(h.Quantile(q))
+	j.centerOn(float64(h.Quantile(q)))
 	if math.IsNaN(j.Lo) {
 		return
 	}
@@ -72,11 +72,11 @@ func (j *Judged) percentile(f Facts) {
 	}
 }
 
-// centerOn moves an estimate to the value that reports show. A sample has the lower ends of a histogram's buckets, so it is up to one
-// bucket below that.
-func (j *Judged) centerOn(figure time.Duration) {
-	shift := float64(figure) - j.Value
-	j.Value, j.Lo, j.Hi = float64(figure), j.Lo+shift, j.Hi+shift
+// centerOn moves an estimate to the value that reports show. A sample only has whole seconds for a rate, and for a latency, the lower ends of
+// a histogram's buckets.
+func (j *Judged) centerOn(figure float64) {
+	shift := figure - j.Value
+	j.Value, j.Lo, j.Hi = figure, max(0, j.Lo+shift), j.Hi+shift
 }
 
 // surely is a lower quantile of which the value is hardly ever above the true q-quantile, however unequal a phase's parts
@@ -131,6 +131,9 @@ func (j *Judged) rate(f Facts) {
 		return
 	default:
 		j.estimate(s, sample.mean)
+		if j.final && j.Sign != "==" {
+			j.centerOn(r.Rate(j.Op, j.Phase))
+		}
 	}
 	if j.valueOnly() {
 		return
@@ -188,7 +191,7 @@ func (j *Judged) mean(f Facts) {
 	}
 	s := latencies(r, j.filter(), false)
 	j.estimate(s, sample.average)
-	j.centerOn(h.Mean())
+	j.centerOn(float64(h.Mean()))
 	if math.IsNaN(j.Lo) || !j.AtLeast && j.served(r) >= 1-errorShare {
 		return
 	}

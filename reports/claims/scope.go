@@ -19,7 +19,7 @@ import (
 const memberPrefix = "member="
 
 // memberPattern matches a member in a claim's braces. The names that Whitewater gives need no prefix.
-var memberPattern = regexp.MustCompile(`^(n[0-9]+|` + memberPrefix + `[\w.:-]+)$`)
+var memberPattern = regexp.MustCompile(`^(n[0-9]+|` + memberPrefix + `[^\s,{}]+)$`)
 
 func (p *parser) member(text string, at int) *Error {
 	wrong := &Error{At: at, Len: len(text), Allowed: "one member, for a metric of operations, resource usage, or unavailable.max in a single run, such as read.p99{n2}"}
