@@ -80,7 +80,7 @@ func applySettings(s *Scenario, settings []setting) error {
 	return nil
 }
 
-// dropDetails resets the fields that only refine the one with a path, if an axis has turned that off. They would make the cell invalid.
+// dropDetails resets the fields that only refine the one with a path, if an axis or a flag has turned that off. They would make the scenario invalid.
 func (s *Scenario) dropDetails(path string) {
 	switch {
 	case path == "load.fill" && s.Load.Fill == 0:

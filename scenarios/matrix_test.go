@@ -134,6 +134,7 @@ func TestAxisTurnsOff(t *testing.T) {
 		"target.client=":          "target: { client: ./client }",
 		"target.upgrades=none":    "target: { upgrades: [3.6.5] }",
 		"target.from=none":        "target: { from: [snapshot.db], reveal: true }",
+		"target.args=none":        "target: { args: { max-wals: 3 } }",
 		"sites=none":              "sites: [{ name: east, members: [n1, n2, n3] }]",
 		"load.fill=0":             "load: { fill: 1MB, fill-sizes: 512, fill-versions: 2 }",
 		"load.stages=none":        "load: { stages: [{ for: 1s, rate: 5/s }] }",

@@ -22,6 +22,7 @@ func (s *Scenario) Set(path, text string, names Names) error {
 		return Unknown("field", path, table(s, names).paths(""))
 	}
 	_, err := f.set(path, text)
+	s.dropDetails(path)
 	return err
 }
 
@@ -47,10 +48,15 @@ func (f *field) set(path, text string) (*yaml.Node, error) {
 	return nil, errors.New(what)
 }
 
-// expandNone replaces none with the empty list if the field is a list. An empty list of checks would mean all of them, so that is excepted.
+// expandNone replaces none with the empty value if the field is a list, or has flags. An empty list of checks would mean all of them, so
+// that is excepted.
 func (f *field) expandNone(n *yaml.Node) *yaml.Node {
-	if written(n) == none && strings.HasPrefix(f.value.form(), "list of ") && f.name != "checks" {
+	switch form := f.value.form(); {
+	case written(n) != none || f.name == "checks":
+	case strings.HasPrefix(form, "list of "):
 		return &yaml.Node{Kind: yaml.SequenceNode}
+	case form == (texts{}).form():
+		return &yaml.Node{Kind: yaml.MappingNode}
 	}
 	return n
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -47,8 +48,8 @@ func selected(root, ref string) ([]string, error) {
 		path, value, _ := strings.Cut(term, "=")
 		spellings, s := []string{value}, scenarios.Default()
 		invalid := s.Set(path, value, scenarios.Names{})
-		if invalid == nil {
-			spellings = append(spellings, s.Settings()[path]) // 1000ms is stored as 1s, and none isn't stored
+		if usual, stored := s.Settings()[path]; invalid == nil && (stored || reflect.DeepEqual(s, scenarios.Default())) {
+			spellings = append(spellings, usual) // 1000ms is stored as 1s, and a default such as none may not be stored
 		}
 		others := map[string]bool{}
 		folders = slices.DeleteFunc(folders, func(folder string) bool {
