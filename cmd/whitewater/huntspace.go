@@ -73,7 +73,7 @@ func (s *searching) space(ctx context.Context, a *app, r *running, base *scenari
 	space, gaps, err := huntspace.Of(ctx, r.Runner, base, options)
 	a.announceUntested(r, gaps)
 	if file := base.Target.Name; err == nil && scenarios.IsTargetFile(file) {
-		fmt.Fprintf(a.unlessSilent(r), "to see what this hunt skips: %s target validate %s\n", followup.Invocation(), escape.Shell(file))
+		fmt.Fprintf(a.unlessSilent(r), "to see what this target file allows: %s target validate %s\n", followup.Invocation(), escape.Shell(file))
 	}
 	return space, err
 }

@@ -21,9 +21,14 @@ func (h *Hunt) notes(full bool) (rows [][]string) {
 	if change := h.state.Change; change != nil {
 		rows = slices.DeleteFunc(change.Rows(), func(row []string) bool { return row[0] == "ran" && !full })
 	}
+	for _, row := range rows {
+		if !full { // the row "change" has the count of a long list
+			row[1] = summary.Clip(row[1], 300)
+		}
+	}
 	missing, untested, untried := h.gaps()
 	rows = slices.Concat(rows, missing.rows(), h.programNotes())
-	topics := append(h.state.bystanders(), untested)
+	topics := append(h.state.otherOutcomes(), untested)
 	if !full { // the notes of the search have that list
 		topics = append(topics, untried)
 	}
@@ -82,8 +87,8 @@ func (t topic) line(width int) []string {
 	return []string{t.label, summary.Clip(text, max(width, narrowest)-labelColumns)}
 }
 
-// bystanders returns the bad outcomes that aren't violations, those that may be new bugs first.
-func (s *State) bystanders() []topic {
+// otherOutcomes returns the bad outcomes that aren't violations, those that may be new bugs first.
+func (s *State) otherOutcomes() []topic {
 	leads, known := topic{label: "undecided", noun: "lead"}, topic{label: "known", noun: "bug"}
 	old, rare := topic{label: "old", noun: "problem"}, topic{label: "rare", noun: "problem"}
 	for _, f := range s.outcomes() {
@@ -113,7 +118,7 @@ func (f *Finding) seenAs(title string) string {
 
 // gaps returns what the hunt was asked for and hasn't tested, what else it couldn't test, and what it didn't get to.
 func (h *Hunt) gaps() (missing, untested, untried topic) {
-	missing, untested, untried = topic{label: "missing"}, topic{label: "untested", noun: "gap"}, topic{label: "not tried", noun: "feature"}
+	missing, untested, untried = topic{label: "missing"}, topic{label: "untested", noun: "gap"}, topic{label: "not tried", noun: "item"}
 	requested := append([]string{"faults", "finished-runs", "cluster-size"}, h.opts.Space.Requested...) // every hunt is asked for these
 	gaps := gapsOf(h.coverage())
 	for i, line := range capability.Lines(gaps) {

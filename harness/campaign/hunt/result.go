@@ -79,10 +79,11 @@ func (h *Hunt) Report() string { return h.opts.Store.Page() }
 
 func (h *Hunt) outcome() campaign.Outcome {
 	s, exit := h.state, h.exit()
-	result, details := h.outline(exit), outline.List(s.Notes)
+	const findingsInMarkdown, notesInMarkdown = 20, 100 // so that it fits a comment on a pull request
+	details := outline.List(s.Notes[:min(len(s.Notes), notesInMarkdown)])
 	return campaign.Outcome{
-		Exit: exit, Text: "\n" + result.Text(h.opts.Width),
-		Markdown: result.Markdown(campaign.Mark(exit)) + "\n<details><summary>All notes in full</summary>\n\n" + details + "\n</details>\n",
+		Exit: exit, Text: "\n" + h.outline(exit, findingsShown).Text(h.opts.Width),
+		Markdown: h.outline(exit, findingsInMarkdown).Markdown(campaign.Mark(exit)) + "\n<details><summary>Notes in full</summary>\n\n" + details + "\n</details>\n",
 		Document: document{s, exit, h.search.Unreached(), h.code, h.opts.Warnings, h.Report()},
 	}
 }

@@ -18,11 +18,11 @@ import (
 const findingsShown, stepsShown = 3, 8
 
 // outline returns the result: the verdict, what has caused it, and then the rest.
-func (h *Hunt) outline(exit int) outline.Outline {
+func (h *Hunt) outline(exit, mostWithFacts int) outline.Outline {
 	s, verbose := h.state, h.opts.Verbose
-	all := outline.Outline{{Label: h.word(exit), Title: h.answer(exit), Rows: h.obstacles(exit)}}
+	all := outline.Outline{{Label: h.word(exit), Title: h.answer(exit), Rows: h.verdictDetails(exit)}}
 	add := func(label, title string, facts [][]string) {
-		if len(all) > findingsShown && !verbose {
+		if len(all) > mostWithFacts && !verbose {
 			facts = nil
 		}
 		all = append(all, outline.Section{Label: label, Title: title, Rows: facts})

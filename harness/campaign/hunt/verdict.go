@@ -90,8 +90,8 @@ func (h *Hunt) answer(exit int) string {
 	return subject + clean
 }
 
-// obstacles returns the details of a verdict that is due to missing evidence, or to an error of Whitewater.
-func (h *Hunt) obstacles(exit int) (rows [][]string) {
+// verdictDetails returns the details of a verdict that is due to missing evidence, or to an error of Whitewater.
+func (h *Hunt) verdictDetails(exit int) (rows [][]string) {
 	s, runs := h.state, h.state.withoutVerdict()
 	if exit == reports.ExitInternal {
 		runs.items = slices.DeleteFunc(runs.items, func(reason item) bool { return s.Undecided[reason.name].Exit != exit })
