@@ -31,7 +31,7 @@ func TestCountedWorkInEachFormat(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ has, lacks string }{
 		"text":     {"instructions            612,345  240,000", "p50"},
-		"markdown": {"| bytes allocated | 34.7 kB | – | – |", "Throughput"},
+		"markdown": {"| bytes allocated | 34.7 kB | – | – |", "p50"},
 		"json":     {`"work.instructions": 612345`, "p50"},
 		"junit":    {"240,000", "p50"},
 		"bench":    {"members=all 3000 612345.0000 instructions/op 34700.0000 B/op\n", "p50"},

@@ -12,7 +12,7 @@ import (
 type Outcome struct {
 	Exit     int
 	Table    [][]string // for people; its columns are aligned
-	Width    int        // at which the table's last column and the lines above it are wrapped; 0 = they aren't
+	Width    int        // limits the lines of the table and those above it; 0 = no limit
 	Text     string     // follows the table
 	Markdown string     // "" = the same as for people
 	Document any        // for programs, as JSON; nil = the same as for people

@@ -43,26 +43,28 @@ func (c *Comparison) Judge(all []claims.Claim) {
 			j.Why = reason.Why
 		}
 		c.Claims = append(c.Claims, j)
-		c.addRow(claim)
+		c.showInRow(j)
 	}
 	if len(all) > 0 {
 		c.conclude()
 	}
 }
 
-// addRow gives a claim's metric a row if it has none, so that both of its values are shown. The claim decides, and not the row.
-func (c *Comparison) addRow(claim claims.Claim) {
-	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.Name() == claim.Name() }) {
-		return
-	}
-	row, measured := c.measuredRow(claimedMetric(claim), c.Base, c.New)
-	if counted, is := work.Find(claim.Metric.Name); is {
-		row, measured = c.workRow(counted)
-	}
-	if measured {
+// showInRow gives a claim's metric a row if it has none, so that both of its values are shown. The claim decides, and not the row.
+func (c *Comparison) showInRow(j Judged) {
+	at := slices.IndexFunc(c.Rows, func(r Row) bool { return r.Name() == j.Name() })
+	if at < 0 {
+		row, measured := c.measuredRow(claimedMetric(j.Claim), c.Base, c.New)
+		if counted, is := work.Find(j.Metric.Name); is {
+			row, measured = c.workRow(counted)
+		}
+		if !measured {
+			return
+		}
 		row.OfMembers = true
-		c.Rows = append(c.Rows, row)
+		at, c.Rows = len(c.Rows), append(c.Rows, row)
 	}
+	c.Rows[at].claim = &j.Verdict
 }
 
 // measure returns the change that a claim is about, without a verdict, and why its interval can't be relied on, or "".

@@ -66,16 +66,17 @@ type Row struct {
 	OfMembers bool
 	Tolerance float64 // only of counted work
 
-	name       string       // "" = Metric
-	counted    *work.Metric // nil = it isn't work
-	outcome    string       // for a bad outcome: its name, and how many runs of each side have it
-	doubt      string       // why it is undecided although the figures are clear
-	suspect    bool         // its estimate is beyond the tolerance
-	noisy      bool         // it only passes because the runs rule out a gross regression; see Comparison.resolution
-	unbounded  bool         // too few runs have it, and those don't rule out a gross regression
-	sparse     bool         // it doesn't decide, because each run has too few samples for it
-	disturbed  bool         // see metric
-	negligible bool         // it only passes because its values are so small
+	name       string          // "" = Metric
+	claim      *claims.Verdict // of a claim about the change; nil = there is none
+	counted    *work.Metric    // nil = it isn't work
+	outcome    string          // for a bad outcome: its name, and how many runs of each side have it
+	doubt      string          // why it is undecided although the figures are clear
+	suspect    bool            // its estimate is beyond the tolerance
+	noisy      bool            // it only passes because the runs rule out a gross regression; see Comparison.resolution
+	unbounded  bool            // too few runs have it, and those don't rule out a gross regression
+	sparse     bool            // it doesn't decide, because each run has too few samples for it
+	disturbed  bool            // see metric
+	negligible bool            // it only passes because its values are so small
 }
 
 // Name returns the name of the row's metric in claims and reports: "read.p99{quiet}".

@@ -281,6 +281,8 @@ func (c *Comparison) passReason() string {
 // ShowVerdict writes the verdict for a reader. "same" stands for every row that passes without being better.
 func (r Row) ShowVerdict() string {
 	switch {
+	case r.claim != nil:
+		return "claim " + r.claim.String()
 	case r.negligible && r.Verdict == "same":
 		return "negligible"
 	case r.OfMembers && r.Verdict == "worse":

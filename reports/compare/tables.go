@@ -3,14 +3,12 @@ package compare
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
-	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 	"github.com/whitewater-kv/whitewater/reports/internal/result"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -20,7 +18,10 @@ import (
 // Tables returns the tables of a single run for the cells of a matrix or a repetition, with a column for each setting that varies. runs has
 // the run of each cell, or nil.
 func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
-	faults, members := make([]table.Table, len(runs)), make([]table.Table, len(runs))
+	if len(t.Metrics()) == 0 {
+		return nil
+	}
+	faults, members, errors := make([]table.Table, len(runs)), make([]table.Table, len(runs)), make([]table.Table, len(runs))
 	var ops []string
 	phases := []string{""}
 	for i, run := range runs {
@@ -28,37 +29,19 @@ func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
 			continue
 		}
 		r := result.Brief(run)
-		faults[i], members[i], ops = r.Faults, r.Members, distinct.Append(ops, run.Latency.Ops...)
+		faults[i], members[i], errors[i], ops = r.Faults, r.Members, r.Errors, distinct.Append(ops, run.Latency.Ops...)
 		if len(run.Faults) > 0 {
 			phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
 		}
 	}
 	whole := t.ByMetric(t.Metrics())
 	whole.Title = "Figures"
-	all := []table.Table{whole, operations(t, ops, phases), stack(t, runs, faults, "recovery"), stack(t, runs, members, "unavailable")}
-	all = slices.DeleteFunc(all, func(one table.Table) bool { return len(one.Rows) == 0 || len(t.Metrics()) == 0 })
-	if len(all) > 0 {
-		all[len(all)-1].Notes = append(all[len(all)-1].Notes, legend(all)...)
-	}
+	all := []table.Table{whole, operations(t, ops, phases), stack(t, runs, faults), stack(t, runs, members), stack(t, runs, errors)}
+	all = slices.DeleteFunc(all, func(one table.Table) bool { return len(one.Rows) == 0 })
+	last := &all[len(all)-1]
+	last.Notes = append(last.Notes, "≥ ≤ = only a bound", "– = not measured, or too few samples", "[n/m] = measured in only n of m runs")
 	return all
 }
-
-// legend explains the symbols among the figures of some tables.
-func legend(all []table.Table) (notes []string) {
-	for _, t := range all {
-		t.Notes = nil
-		t.Explain("≥", "some got no response, or a recovery wasn't seen to end")
-		t.Explain("≤", "no write was sent for a part of that time")
-		t.Explain(table.Missing, "not measured, or too few samples")
-		if slices.ContainsFunc(slices.Concat(t.Rows...), func(c table.Cell) bool { return partlyMeasured.MatchString(c.Text) }) {
-			t.Notes = append(t.Notes, "[n/m] = measured in only n of m runs")
-		}
-		notes = distinct.Append(notes, t.Notes...)
-	}
-	return notes
-}
-
-var partlyMeasured = regexp.MustCompile(` \[\d+/\d+\]$`)
 
 // operations has rows for each operation in each phase, and for the workload's own figures. If there are several groups, it only has their
 // medians, so that those are next to each other.
@@ -90,8 +73,8 @@ func operations(t figures.Table, ops, phases []string) table.Table {
 const mostRows = 36
 
 // stack joins one table of each cell. Its rows aren't merged with those of other seeds, in which a member may have had another role. If there
-// are too many, it keeps those with the longest times in one column.
-func stack(t figures.Table, runs []*summary.Summary, tables []table.Table, longest string) table.Table {
+// are too many, it keeps the worst.
+func stack(t figures.Table, runs []*summary.Summary, tables []table.Table) table.Table {
 	var title string
 	var columns, extras []table.Column
 	for _, own := range tables {
@@ -121,12 +104,8 @@ func stack(t figures.Table, runs []*summary.Summary, tables []table.Table, longe
 		}
 	}
 	if omitted := len(out.Rows) - mostRows; omitted > 0 {
-		at := slices.Index(out.Columns, table.Column{Name: longest})
-		out.Rows = pick.Lowest(out.Rows, mostRows, func(i int) float64 {
-			took, _ := units.Time.Parse(strings.TrimLeft(out.Rows[i][at].Text, "≥≤ ")) // 0 if it wasn't measured
-			return -took
-		})
-		out.Notes = []string{fmt.Sprintf("… and %d more with shorter outages; see the reports of the runs", omitted)}
+		out.Rows = pick.Lowest(out.Rows, mostRows, func(i int) float64 { return -out.Rows[i][len(t.Axes)+1].Weight })
+		out.Notes = []string{fmt.Sprintf("… and %d more; see the reports of the runs", omitted)}
 	}
 	return out.Select(func(i int) bool {
 		return slices.ContainsFunc(out.Rows, func(row []table.Cell) bool { return row[i].Text != "" && row[i].Text != table.Missing })

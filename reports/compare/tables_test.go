@@ -27,7 +27,7 @@ func TestLongTablesKeepTheLongestOutages(t *testing.T) {
 		cells, runs = append(cells, figures.Cell{Scenario: "calm", Run: new(run.Document())}), append(runs, run)
 	}
 	tables := compare.Tables(figures.New(nil, cells), runs)
-	members := tables[len(tables)-1]
+	members := tables[2]
 	stalled := slices.DeleteFunc(slices.Clone(members.Rows), func(row []table.Cell) bool { return row[0].Text != "12" })
 	if len(members.Rows) != 36 || len(stalled) != 3 || !strings.Contains(members.Notes[0], "3 more") {
 		t.Error(members.Text(120))

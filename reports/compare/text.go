@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
@@ -17,6 +18,8 @@ import (
 )
 
 var marks = map[string]string{"same": "~", "better": "✓", "worse": "✗", "undecided": "?", "too few runs": "?"}
+
+var claimMarks = map[claims.Verdict]string{claims.Met: "✓", claims.Missed: "✗", claims.Inconclusive: "?"}
 
 // WriteText writes the whole comparison for a terminal.
 func WriteText(w io.Writer, c *Comparison) error {
@@ -36,7 +39,7 @@ func (c *Comparison) Text(verbose bool, width int) string {
 	}
 	rows := c.tableText(verbose, true)
 	if width > 0 && layout.IsWider(rows, width) {
-		rows = c.tableText(false, false) + "  ✗ worse · ✓ better · ? undecided · ~ no significant regression\n"
+		rows = c.tableText(false, false) + "  ✗ worse · ✓ better, or claim met · ? undecided · ~ no significant regression\n"
 	}
 	b.WriteString(rows + "\n")
 	writeClaims(&b, c.Claims, width)
@@ -82,7 +85,7 @@ func (c *Comparison) heading() string {
 // subject names the scenario and the store. It names the store of each side if they differ.
 func (c *Comparison) subject() string {
 	store := func(d summary.Document) string {
-		return fmt.Sprintf("%s × %d", strings.TrimSpace(d.Target.Name+" "+d.Target.Version), d.Target.Nodes)
+		return fmt.Sprintf("%s × %d", (&history.Meta{Target: d.Target.Name, Version: d.Target.Version}).System(), d.Target.Nodes)
 	}
 	stores := slices.Compact([]string{list(valuesIn(c.Base, store)), list(valuesIn(c.New, store))})
 	scenarios := valuesIn(slices.Concat(c.Base, c.New), func(d summary.Document) string { return d.Scenario })
@@ -95,9 +98,16 @@ func (c *Comparison) table() table.Table {
 		t.Columns[testColumn].Name = "tolerance"
 	}
 	for _, r := range c.Rows {
-		t.Add(r.Name(), r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), marks[r.Verdict]+" "+r.ShowVerdict())
+		t.Add(r.Name(), r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), r.mark()+" "+r.ShowVerdict())
 	}
 	return t
+}
+
+func (r Row) mark() string {
+	if r.claim != nil {
+		return claimMarks[*r.claim]
+	}
+	return marks[r.Verdict]
 }
 
 // ShowTest writes the p-value, or the tolerance of counted work.
@@ -127,7 +137,6 @@ func showShare(share float64) string { return fmt.Sprintf("%.0f %%", 100*share) 
 func writeClaims(b *strings.Builder, all []Judged, width int) {
 	var rows [][]string
 	for _, j := range all {
-		sign := map[claims.Verdict]string{claims.Met: "✓", claims.Missed: "✗", claims.Inconclusive: "?"}[j.Verdict]
 		text := j.ShowChange()
 		if between := j.ShowInterval(); between != "" {
 			text += " (" + between + ")"
@@ -135,7 +144,7 @@ func writeClaims(b *strings.Builder, all []Judged, width int) {
 		if j.Why != "" {
 			text += ": " + j.Why
 		}
-		rows = append(rows, []string{sign + " " + j.Expr, strings.TrimPrefix(text, ": ")})
+		rows = append(rows, []string{claimMarks[j.Verdict] + " " + j.Expr, strings.TrimPrefix(text, ": ")})
 	}
 	if len(all) > 0 {
 		b.WriteString(layout.Fields(rows, "  ", width) + "\n")

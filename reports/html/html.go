@@ -117,9 +117,9 @@ func hash(text string) string {
 // mark is a result's sign. Meaning is never carried by colour alone.
 func mark(result string) string {
 	switch result {
-	case "pass", "met", "yes":
+	case "pass", "met":
 		return "✓"
-	case "fail", "missed", "no":
+	case "fail", "missed":
 		return "✗"
 	case "excused":
 		return "~"

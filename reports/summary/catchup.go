@@ -31,9 +31,9 @@ func showBounds(atLeast, atMost time.Duration) string {
 	return claims.ShowDuration(atMost)
 }
 
-// slowestCatchUp returns the catch-up time of the fault's slowest target, or the zero value.
-func (f Fault) slowestCatchUp() (slowest CatchUp) {
-	for _, c := range f.CatchUp {
+// slowestOf returns the longest of some catch-up times, or the zero value.
+func slowestOf(all []CatchUp) (slowest CatchUp) {
+	for _, c := range all {
 		if slowest.Node == "" || max(c.Took, c.AtLeast) > max(slowest.Took, slowest.AtLeast) {
 			slowest = c
 		}
@@ -43,14 +43,14 @@ func (f Fault) slowestCatchUp() (slowest CatchUp) {
 
 // ShowCatchUp returns the catch-up time of the slowest member after these faults, or claims.NoFigure.
 func ShowCatchUp(faults ...Fault) string {
-	var all Fault
+	var all []CatchUp
 	for _, f := range faults {
-		all.CatchUp = append(all.CatchUp, f.CatchUp...)
+		all = append(all, f.CatchUp...)
 	}
-	if all.CatchUp == nil {
+	if all == nil {
 		return claims.NoFigure
 	}
-	return all.slowestCatchUp().String()
+	return slowestOf(all).String()
 }
 
 // pollMargin is longer than the time between two statuses of a member, even if a request times out.

@@ -56,7 +56,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		return s.gaps(map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes}[metric], phase, load)
 	}
 	facts.MemberGaps = func(member history.NodeID, phase string) []claims.Recovery {
-		return s.gaps(t.members[member], phase, load)
+		return s.gaps(&t.members[member].served, phase, load)
 	}
 	for _, f := range s.Faults {
 		r := claims.Recovery{

@@ -48,6 +48,7 @@ type Member struct {
 	Crashes   []history.LogLine
 	Exits     []history.Exit
 	Notes     []string
+	Unasked   time.Duration // the longest part of the load in which it got no request
 }
 
 // watchLeaders follows what the members say of their leader. There is one when a majority names it, and it answers and

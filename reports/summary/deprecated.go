@@ -114,6 +114,8 @@ func SpeedOf(s *Summary, mostRows int) Speed {
 }
 
 // HasRate reports whether a run has a throughput to show. Less than a second says nothing about one, unless the user asked for no more.
+//
+// Deprecated: Use [Summary.Timed].
 func HasRate(s *Summary) bool {
 	return s.Timed() && (s.Latency.Length >= time.Second || s.Meta.Total > 0)
 }

@@ -86,7 +86,7 @@ func newSegmentTally(faults []*history.Fault) segmentTally {
 }
 
 func (t *segmentTally) add(op *history.Op) {
-	at, _ := slices.BinarySearch(t.ends, op.Due)
+	at, _ := slices.BinarySearch(t.ends, op.Due+1) // a segment includes its beginning, but not its end
 	t.sent[at]++
 	if op.Result.Outcome != history.OK {
 		t.errors[at]++

@@ -60,17 +60,19 @@ func (s *Summary) Notable() []Fault { return s.Worst(FaultsShown) }
 
 // Worst returns at most so many faults, in order: those that had no effect, and then those that took longest to recover from.
 func (s *Summary) Worst(most int) []Fault {
-	weight := func(f *Fault) time.Duration {
-		switch {
-		case !f.TookEffect && !f.Unverified || f.Error != "":
-			return history.Forever
-		case f.Resumed == Never:
-			return history.Forever - 1
-		}
-		slowest := f.slowestCatchUp()
-		return max(f.Resumed, f.LeaderGap, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast)
+	return pick.Lowest(s.Faults, most, func(i int) time.Duration { return -s.Faults[i].Weight() })
+}
+
+// Weight is the longest time that a fault's effects lasted. It is history.Forever if the fault had no effect.
+func (f Fault) Weight() time.Duration {
+	switch {
+	case !f.TookEffect && !f.Unverified || f.Error != "":
+		return history.Forever
+	case f.Resumed == Never:
+		return history.Forever - 1
 	}
-	return pick.Lowest(s.Faults, most, func(i int) time.Duration { return -weight(&s.Faults[i]) })
+	slowest := slowestOf(f.CatchUp)
+	return max(f.Resumed, f.LeaderGap, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast)
 }
 
 // Moment writes a moment in a table: to three digits, and to the second in a run of hours.

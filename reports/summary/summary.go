@@ -246,6 +246,9 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		s.Points = t.points.points()
 	}
 	s.Cluster = members(h)
+	for i, m := range s.Cluster {
+		s.Cluster[i].Unasked = t.members[m.Node].asked.longest.Length()
+	}
 	s.delays = s.machineDelays(h.Statuses, t.writes.sent > 0)
 	s.Trust = s.trust()
 	s.Unavailable, s.silence = t.silences.longest, s.notable(t.silences.longest)

@@ -2,7 +2,6 @@ package summary
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -29,9 +28,9 @@ type Tally struct {
 	sent       sentTally
 	silences   silences
 	faults     *faultTally
-	lag        *lagTally                    // nil = the load has no watches, and no claim asks for it
-	writes     silences                     // between acknowledged writes
-	members    map[history.NodeID]*silences // between the answers of each
+	lag        *lagTally // nil = the load has no watches, and no claim asks for it
+	writes     silences  // between acknowledged writes
+	members    map[history.NodeID]*memberSilences
 	requests   known.Requests
 	joiner     latency.Joiner
 	yield      Yield
@@ -55,9 +54,9 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	if loadWatches(h) > 0 || slices.ContainsFunc(stated, aboutWatchLag) {
 		t.lag = newLagTally(recentRevisions)
 	}
-	t.writes, t.members = t.silences, map[history.NodeID]*silences{}
+	t.writes, t.members = t.silences, map[history.NodeID]*memberSilences{}
 	for _, node := range h.Meta.Nodes {
-		t.members[node] = new(t.silences)
+		t.members[node] = &memberSilences{t.silences, t.silences}
 	}
 	return t
 }
@@ -111,9 +110,8 @@ func (t *Tally) Add(p *history.Piece) {
 	t.faults.addAnswers(answers)
 	phases, until := t.meter.Phases()
 	t.silences.add(answers, phases, until)
-	t.writes.add(t.writes.answers.Before(p.Until), phases, until)
-	for _, member := range t.members {
-		member.add(member.answers.Before(p.Until), phases, until)
+	for _, s := range t.partialSilences() {
+		s.add(s.answers.Before(p.Until), phases, until)
 	}
 	if t.lag != nil {
 		t.lag.add(p)
@@ -127,8 +125,21 @@ func (t *Tally) addAnswer(op *history.Op) {
 		t.writes.addOp(op, answered)
 	}
 	if member := t.members[op.Answerer()]; member != nil {
-		member.addOp(op, answered)
+		member.served.addOp(op, answered)
+		member.asked.answers.Add(min(op.Call, t.end))
 	}
+}
+
+// memberSilences has the times between a member's answers, and those between the requests that it got.
+type memberSilences struct{ served, asked silences }
+
+// partialSilences returns those of the writes and of the members.
+func (t *Tally) partialSilences() []*silences {
+	all := []*silences{&t.writes}
+	for _, member := range t.members {
+		all = append(all, &member.served, &member.asked)
+	}
+	return all
 }
 
 // answered reports whether an operation succeeded during the load. A store that is behind still answers those of the warm-up then.
@@ -141,7 +152,7 @@ func (t *Tally) answered(op *history.Op) bool {
 // Finish completes the tally. It reads the history again if the rate took long to come back after a fault, or if a watch was far behind.
 func (t *Tally) Finish(ctx context.Context) error {
 	t.recording = t.meter.Recording(latency.Window{})
-	for _, s := range slices.AppendSeq([]*silences{&t.silences, &t.writes}, maps.Values(t.members)) {
+	for _, s := range append(t.partialSilences(), &t.silences) {
 		s.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
 	}
 	if err := t.faults.finish(ctx, t); err != nil || t.lag == nil {

@@ -82,7 +82,7 @@ func (p *Page) content(s *Series) html.Matrix {
 	return page
 }
 
-// results returns that of each cell, or the zero value if it wasn't begun.
+// results returns the result of each cell, or the zero value if it wasn't begun.
 func (p *Page) results(s *Series) []campaign.Result {
 	all := make([]campaign.Result, len(p.Cells))
 	for _, r := range s.results {

@@ -29,7 +29,8 @@ type Column struct {
 // Cell is a value. Its text may come from the store, so it must be escaped.
 type Cell struct {
 	Text   string
-	Figure string // its name in claims; "" = it is no figure
+	Figure string  // its name in claims; "" = it is no figure
+	Weight float64 // of a row's name: where rows of several tables compete for room, those with the highest stay
 }
 
 // Missing stands for a figure that wasn't measured.

@@ -45,8 +45,8 @@ func (t Table) Parts(width int, all bool) (parts [][]string) {
 	for i := 0; i < keys && used(0, needed)-len(gutter) > width; i++ {
 		widths[i] = min(widths[i], max(widestKey, utf8.RuneCountInString(t.Columns[i].Name)))
 	}
-	for from, to := keys, 0; from < needed || all && from < len(widths); from = to {
-		to = from + 1
+	for from, to := keys, 0; to == 0 || from < needed || all && from < len(widths); from = to {
+		to = min(from+1, len(widths))
 		for to < len(widths) && used(0, keys)+used(from, to+1)-len(gutter) <= width {
 			to++
 		}
@@ -87,7 +87,7 @@ func (t Table) lines(widths []int, keys int) (lines []string) {
 		line, shared := "", n > 1
 		for i, cell := range row {
 			text := escape.Terminal(cell.Text)
-			shared = shared && i < keys-1 && cell == t.Rows[n-2][i]
+			shared = shared && i < keys-1 && cell.Text == t.Rows[n-2][i].Text
 			if shared {
 				text = ""
 			}

@@ -36,6 +36,7 @@ func (b *builder) errors() table.Table {
 			members = "all"
 		}
 		t.Add(e.Class, claims.Thousands(e.Count), effect, members, b.second(e.From), b.second(e.Until))
+		t.Rows[len(t.Rows)-1][0].Weight = float64(e.Count)
 	}
 	return t.WithoutEmptyColumns()
 }

@@ -24,7 +24,9 @@ func (b *builder) faults() table.Table {
 		t.Columns = append(t.Columns, table.Column{Name: "back at 90 %"}, table.Column{Name: "evidence", Text: true})
 	}
 	for _, f := range b.Worst(b.limit(briefFaults, summary.FaultsShown)) {
-		t.Rows = append(t.Rows, b.faultRow(f)[:len(t.Columns)])
+		row := b.faultRow(f)[:len(t.Columns)]
+		row[0].Weight = f.Weight().Seconds()
+		t.Rows = append(t.Rows, row)
 	}
 	if i := slices.IndexFunc(b.Faults, hadNoEffect); i >= 0 && !b.full && evidence(b.Faults[i]) != "" {
 		t.Notes = append(t.Notes, b.Faults[i].Name+": "+evidence(b.Faults[i]))
@@ -32,7 +34,7 @@ func (b *builder) faults() table.Table {
 	t.Explain("≥", "it wasn't seen to end")
 	t.Explain("≤", "no write was sent for a part of that time")
 	if omitted := len(b.Faults) - len(t.Rows); omitted > 0 {
-		worst := slices.Concat(table.Cells(fmt.Sprint("worst of all ", len(b.Faults)), "", "", ""), b.figures("%s.max", times), table.Cells("", "", ""))
+		worst := slices.Concat(table.Cells(fmt.Sprint("worst of all ", len(b.Faults)), "", "", ""), b.figures("", ".max", times), table.Cells("", "", ""))
 		t.Rows = append(t.Rows, worst[:len(t.Columns)])
 		t.Notes = append(t.Notes, plural(omitted, "fault")+" with shorter times left out")
 	}
@@ -41,8 +43,10 @@ func (b *builder) faults() table.Table {
 
 // faultRow has a cell for each column of a full result.
 func (b *builder) faultRow(f summary.Fault) []table.Cell {
-	variant := summary.Clip(f.Shape, 40)
-	f.Shape = ""
+	variant := ""
+	if !strings.ContainsAny(f.Shape, "0123456789") { // an amount stays beside the name
+		variant, f.Shape = summary.Clip(f.Shape, 40), ""
+	}
 	name, errors, recovery, back := b.Describe(f.Fault), table.Missing, showRecovery(f), summary.ShowRecovery(f.Back)
 	if hadNoEffect(f) {
 		name, recovery = name+": no effect", table.Missing
@@ -52,6 +56,9 @@ func (b *builder) faultRow(f summary.Fault) []table.Cell {
 	}
 	if f.Back == 0 {
 		back = "never fell"
+	}
+	if b.Latency.Untimed || !b.Measured() {
+		return table.Cells(name, "", "", "", "", "", "", "", variant, "", evidence(f))
 	}
 	catchUp, _, _ := strings.Cut(summary.ShowCatchUp(f), " (") // without the member's name
 	return table.Cells(

@@ -2,6 +2,8 @@ package result
 
 import (
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
@@ -14,11 +16,16 @@ func (b *builder) members() table.Table {
 	if b.full {
 		measured = append(measured, table.Extras("heap", "written_per_op", "fsync.mean", "commit.mean", "commit.p99")...)
 	}
+	unavailable := slices.Index(measured, table.Column{Name: "unavailable"})
 	t := table.Table{Title: "Members", Columns: slices.Concat(table.Keys("member"), table.Words("release"), measured)}
-	for _, m := range b.Latency.Members {
-		figures := b.figures("%s{member="+string(m.Node)+"}", measured)
-		if slices.ContainsFunc(figures, func(c table.Cell) bool { return c.Figure != "" }) {
-			t.Rows = append(t.Rows, append(table.Cells(summary.Clip(string(m.Node), 40), b.release(m.Node)), figures...))
+	for _, m := range b.Cluster {
+		figures := b.figures("", "{member="+string(m.Node)+"}", measured)
+		gap, known := b.document.Measure(figures[unavailable].Figure)
+		if known && m.Unasked >= time.Second && 2*m.Unasked.Seconds() > gap.Value { // it may have been available meanwhile
+			figures[unavailable].Text = "≤ " + strings.TrimPrefix(gap.String(), "≥ ")
+		}
+		if hasFigure(figures) {
+			t.Rows = append(t.Rows, append([]table.Cell{{Text: summary.Clip(string(m.Node), 40), Weight: gap.Value}, {Text: b.release(m.Node)}}, figures...))
 		}
 	}
 	return t.WithoutEmptyColumns()

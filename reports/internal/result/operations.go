@@ -2,7 +2,6 @@ package result
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/internal/text/table"
@@ -45,7 +44,7 @@ func (b *builder) operations() table.Table {
 	}
 	for _, lag := range []string{"watch.lag", "expiry.lag"} {
 		if _, measured := b.document.Measure(lag + ".max"); measured {
-			t.Rows = append(t.Rows, slices.Concat(table.Cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".%s", b.latencyColumns())))
+			t.Rows = append(t.Rows, slices.Concat(table.Cells(lag, b.phaseLabel(latency.All), "", ""), b.figures(lag+".", "", b.latencyColumns())))
 		}
 	}
 	if phase := b.Typical(latency.All); !b.full && b.queued(phase) {
@@ -55,7 +54,7 @@ func (b *builder) operations() table.Table {
 	t.Explain("≥", "some got no response")
 	t.Explain(table.Missing, "too few samples")
 	if rarer := len(b.Latency.Ops) - len(ops); rarer > 0 {
-		t.Notes = append(t.Notes, fmt.Sprintf("%d rarer kinds left out", rarer))
+		t.Notes = append(t.Notes, plural(rarer, "rarer kind")+" left out")
 	}
 	return t
 }
@@ -79,20 +78,23 @@ func (b *builder) speedRows(label, op string, phases []string, member string) (r
 		if member != "" {
 			scope += ",member=" + member
 		}
-		figures := b.figures(op+".%s{"+scope+"}", b.speedColumns())
-		if slices.ContainsFunc(figures, func(c table.Cell) bool { return c.Figure != "" }) {
+		if figures := b.figures(op+".", "{"+scope+"}", b.speedColumns()); hasFigure(figures) {
 			rows = append(rows, append(table.Cells(label, b.phaseLabel(phase)), figures...))
 		}
 	}
 	return rows
 }
 
-// figures returns a cell for each column, by putting its name into the format of a figure's name.
-func (b *builder) figures(format string, columns []table.Column) (row []table.Cell) {
+// figures returns a cell for each column, whose name is the middle of the figure's.
+func (b *builder) figures(prefix, suffix string, columns []table.Column) (row []table.Cell) {
 	for _, column := range columns {
-		row = append(row, b.figure(fmt.Sprintf(format, column.Name)))
+		row = append(row, b.figure(prefix+column.Name+suffix))
 	}
 	return row
+}
+
+func hasFigure(row []table.Cell) bool {
+	return slices.ContainsFunc(row, func(c table.Cell) bool { return c.Figure != "" })
 }
 
 // queued reports whether the wait for a free client is a large part of a phase's latencies.

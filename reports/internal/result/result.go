@@ -41,9 +41,9 @@ func build(s *summary.Summary, full bool) Result {
 		return Result{}
 	}
 	b := &builder{s, s.Document(), full}
-	r := Result{Tested: b.tested(), Work: Work(s), Errors: b.errors(), Observed: b.withoutDetails(b.Observed())}
+	r := Result{Tested: b.tested(), Work: Work(s), Faults: b.faults(), Errors: b.errors(), Observed: b.withoutDetails(b.Observed())}
 	if s.Timed() {
-		r.Operations, r.Histogram, r.Gaps, r.Faults, r.Members = b.operations(), b.histogram(), b.gaps(), b.faults(), b.members()
+		r.Operations, r.Histogram, r.Gaps, r.Members = b.operations(), b.histogram(), b.gaps(), b.members()
 	}
 	if s.Timed() && full {
 		r.FromSending, r.MembersByPhase = b.fromSending(), b.membersByPhase()

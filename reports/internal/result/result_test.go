@@ -3,6 +3,7 @@ package result_test
 import (
 	"math"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,7 +40,7 @@ func TestClaimsHaveTheValuesOfTheTables(t *testing.T) {
 		var exprs, shown []string
 		for _, cell := range slices.Concat(slices.Concat(r.Operations.Rows, r.Members.Rows)...) {
 			if c, err := claims.ParseName(cell.Figure); err == nil {
-				exprs, shown = append(exprs, cell.Figure+limits[c.Unit]), append(shown, cell.Text)
+				exprs, shown = append(exprs, cell.Figure+limits[c.Unit]), append(shown, strings.TrimPrefix(cell.Text, "≤ "))
 			}
 		}
 		if len(exprs) < 30 {
@@ -89,8 +90,12 @@ func TestAMemberWithoutRequestsIsNotBlamed(t *testing.T) {
 			op.Node = "n2"
 		}
 	}
-	if c := summarise(t, h, "unavailable{n1} < 2s").Claims[0]; c.Verdict != claims.Inconclusive {
+	s := summarise(t, h, "unavailable{n1} < 2s")
+	if c := s.Claims[0]; c.Verdict != claims.Inconclusive {
 		t.Errorf("it is %s: %s", c.Verdict, c.Why)
+	}
+	if text := result.Brief(s).Members.Text(80); strings.Count(text, "≤") != 1 || !strings.Contains(text, "≤ 6.00 s") {
+		t.Errorf("it isn't shown as a bound: %s", text)
 	}
 }
 
@@ -142,5 +147,36 @@ func TestOverlappingFaultsHaveTheirOwnLanes(t *testing.T) {
 	chart, _ := result.ChartOf(summarise(t, h), 49)
 	if want := []string{"  bandwidth────────────────────", "    kill───── pause──────"}; !slices.Equal(chart.Lanes, want) {
 		t.Errorf("got %q", chart.Lanes)
+	}
+}
+
+// The last second of the load is only partial, and all of it fails. The verdict must go by the figure that is shown.
+func TestARateIsJudgedAsShown(t *testing.T) {
+	h := example.Run(example.Options{Seed: 1, Length: 10900 * time.Millisecond, Rate: 300, Nodes: 3})
+	for i := range h.Ops {
+		if op := &h.Ops[i]; op.Due >= example.LoadStart+10*time.Second {
+			op.Result = history.Result{Outcome: history.Fail}
+		}
+	}
+	for _, c := range summarise(t, h, "rate >= 290/s", "rate < 290/s").Claims {
+		if c.Verdict == claims.Inconclusive || c.Holds(c.Value) != (c.Verdict == claims.Met) || c.Value > 276 {
+			t.Errorf("%s is %s at %s", c.Expr, c.Verdict, c.ShowValue())
+		}
+	}
+}
+
+// Members of an imported history may have any name, and its faults may have no times.
+func TestForeignHistories(t *testing.T) {
+	h := example.Run(example.Options{Seed: 1, Faults: true, Rate: 50, Nodes: 1})
+	h.Meta.Nodes[0] = "[::1]:1/100%s"
+	for i := range h.Ops {
+		h.Ops[i].Node = h.Meta.Nodes[0]
+	}
+	if rows := result.Brief(summarise(t, h)).Members.Rows; len(rows) != 1 {
+		t.Errorf("the members are %v", rows)
+	}
+	h.Meta.Untimed = true
+	if text := result.Full(summarise(t, h)).Faults.Text(80); !strings.Contains(text, "kill n1 (leader)") || !strings.Contains(text, "process 4711 is gone") {
+		t.Errorf("the faults are %s", text)
 	}
 }
