@@ -102,7 +102,7 @@ func aliased(sources []*source, s *source, d ast.Decl) (lines []string) {
 // importedAs returns the folder of the package of this module that a file imports under a name, or "".
 func importedAs(s *source, name string) string {
 	for _, imp := range s.file.Imports {
-		if dir, ours := strings.CutPrefix(strings.Trim(imp.Path.Value, `"`), Module); ours && path.Base(dir) == name {
+		if dir, ours := strings.CutPrefix(literal(imp.Path), Module); ours && path.Base(dir) == name {
 			return dir
 		}
 	}

@@ -145,7 +145,7 @@ func shape(s *source) (found []string) {
 			found = append(found, s.at(imp.Pos(), "import %s %s: what it does is hidden", imp.Name.Name, imp.Path.Value))
 		}
 	}
-	ast.Inspect(s.file, func(n ast.Node) bool {
+	for n := range ast.Preorder(s.file) {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
 			if n.Name.Name == "init" && n.Recv == nil {
@@ -156,7 +156,6 @@ func shape(s *source) (found []string) {
 				found = append(found, s.at(n.Pos(), "interface{}: give the payload a type, or write any where none is possible"))
 			}
 		}
-		return true
-	})
+	}
 	return found
 }

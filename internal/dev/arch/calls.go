@@ -3,7 +3,6 @@ package arch
 import (
 	"go/ast"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -48,10 +47,7 @@ var bans = []ban{
 func calls(s *source) (found []string) {
 	byName := map[string]string{} // the package's name in this file to its path
 	for _, imp := range s.file.Imports {
-		name, err := strconv.Unquote(imp.Path.Value)
-		if err != nil {
-			continue
-		}
+		name := literal(imp.Path)
 		short := name[strings.LastIndex(name, "/")+1:]
 		if short == "v2" {
 			short = "rand"
@@ -67,7 +63,7 @@ func calls(s *source) (found []string) {
 		}
 	}
 	polls := map[ast.Node]bool{} // tests may sleep between polls, and TestMain may be a child process that sleeps
-	ast.Inspect(s.file, func(n ast.Node) bool {
+	for n := range ast.Preorder(s.file) {
 		_, loop := n.(*ast.ForStmt)
 		f, ok := n.(*ast.FuncDecl)
 		if s.test && (loop || ok && f.Name.Name == "TestMain") {
@@ -75,11 +71,11 @@ func calls(s *source) (found []string) {
 		}
 		selector, ok := n.(*ast.SelectorExpr)
 		if !ok {
-			return true
+			continue
 		}
 		pkg, ok := selector.X.(*ast.Ident)
 		if !ok || byName[pkg.Name] == "" {
-			return true
+			continue
 		}
 		for _, b := range bans {
 			if b.pkg != byName[pkg.Name] || !b.holds(s) || !b.bans(selector.Sel.Name) || b.pkg == "time" && (s.fakeTime || polls[n]) {
@@ -87,8 +83,7 @@ func calls(s *source) (found []string) {
 			}
 			found = append(found, s.at(n.Pos(), "%s.%s: %s", pkg.Name, selector.Sel.Name, b.why))
 		}
-		return true
-	})
+	}
 	return found
 }
 

@@ -2,7 +2,6 @@ package arch
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -135,10 +134,7 @@ func imports(s *source) (found []string) {
 		return []string{s.at(s.file.Package, "package %s is not in the import table", s.dir)}
 	}
 	for _, imp := range s.file.Imports {
-		name, err := strconv.Unquote(imp.Path.Value)
-		if err != nil {
-			continue
-		}
+		name := literal(imp.Path)
 		if name+"/" == Module {
 			name = Module + "."
 		}

@@ -42,16 +42,15 @@ func messages(s *source) (found []string) {
 			return nil
 		}
 	}
-	ast.Inspect(s.file, func(n ast.Node) bool {
+	for n := range ast.Preorder(s.file) {
 		call, isCall := n.(*ast.CallExpr)
 		if !isCall || !parsing.MatchString(nameOf(call.Fun)) || len(call.Args) == 0 || !isMessage(call.Args[0]) {
-			return true
+			continue
 		}
 		if intoLines := len(call.Args) == 2 && literal(call.Args[1]) == `\n`; !intoLines {
 			found = append(found, s.at(n.Pos(), "a message is parsed: carry a value, or list the file in messageReaders if the text isn't ours"))
 		}
-		return true
-	})
+	}
 	return found
 }
 

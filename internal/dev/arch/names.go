@@ -95,13 +95,13 @@ func namesOf(c catalog, sources []*source) *knownNames {
 
 // declaredNames returns the names that a file gives to faults and workloads, and those in its table of stores.
 func declaredNames(file *ast.File) (all []string) {
-	ast.Inspect(file, func(n ast.Node) bool {
+	for n := range ast.Preorder(file) {
 		if call, isCall := n.(*ast.CallExpr); isCall && nameOf(call.Fun) == "combine" {
 			all = append(all, literal(call.Args[0]))
 		}
 		composite, isComposite := n.(*ast.CompositeLit)
 		if !isComposite {
-			return true
+			continue
 		}
 		table, isMap := composite.Type.(*ast.MapType)
 		for _, element := range composite.Elts {
@@ -113,15 +113,14 @@ func declaredNames(file *ast.File) (all []string) {
 				all = append(all, literal(field.Value))
 			}
 		}
-		return true
-	})
+	}
 	return slices.DeleteFunc(all, func(name string) bool { return name == "" })
 }
 
 // noteAliases adds the constants and variables that a declaration sets to a name, or to a list with one. One of another type,
 // such as the name of a program, means something else.
 func (k *knownNames) noteAliases(s *source, declaration ast.Decl, aliases map[string]string) {
-	ast.Inspect(declaration, func(n ast.Node) bool {
+	for n := range ast.Preorder(declaration) {
 		given := assignments(n)
 		if spec, declares := n.(*ast.ValueSpec); declares && (spec.Type == nil || nameOf(spec.Type) == "string") {
 			for i, value := range spec.Values {
@@ -134,8 +133,7 @@ func (k *knownNames) noteAliases(s *source, declaration ast.Decl, aliases map[st
 				aliases[path.Base(s.dir)+"."+variable.Name] = name
 			}
 		}
-		return true
-	})
+	}
 }
 
 // nameIn returns the name that an expression stands for, or the first one of a list, or "".
@@ -166,7 +164,7 @@ func (k *knownNames) comparisons(s *source) (found []string) {
 	for _, declaration := range s.file.Decls {
 		local := map[string]string{}
 		k.noteAliases(s, declaration, local)
-		ast.Inspect(declaration, func(n ast.Node) bool {
+		for n := range ast.Preorder(declaration) {
 			for _, pair := range compared(n) {
 				for i, side := range pair {
 					if name := k.nameIn(s, side, local); name != "" && k.isMeant(name, pair[1-i]) {
@@ -174,8 +172,7 @@ func (k *knownNames) comparisons(s *source) (found []string) {
 					}
 				}
 			}
-			return true
-		})
+		}
 	}
 	return found
 }

@@ -84,12 +84,11 @@ func (t *tiers) source(s *source) {
 			note(group, "the file isn't built on Linux without tags: call tier.Slow instead")
 		}
 	}
-	ast.Inspect(s.file, func(n ast.Node) bool {
+	for n := range ast.Preorder(s.file) {
 		if call, ok := n.(*ast.CallExpr); ok {
 			note(call, t.call(call))
 		}
-		return true
-	})
+	}
 }
 
 func builtInCI(tag string) bool { return tag == "linux" || tag == "unix" || tag == "amd64" }

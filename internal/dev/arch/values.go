@@ -23,7 +23,7 @@ func values(s *source) (found []string) {
 	}
 	for _, declaration := range s.file.Decls {
 		copies := errorCopies{}
-		ast.Inspect(declaration, func(n ast.Node) bool {
+		for n := range ast.Preorder(declaration) {
 			copies.note(n)
 			if copies.searched(n) {
 				found = append(found, s.at(n.Pos(), "a check reads the text of an error: compare it with a class that package history declares"))
@@ -34,8 +34,7 @@ func values(s *source) (found []string) {
 			if spellsKind(n) {
 				found = append(found, s.at(n.Pos(), "a kind of finding is spelled out: declare it in checker/internal/broken"))
 			}
-			return true
-		})
+		}
 	}
 	return found
 }

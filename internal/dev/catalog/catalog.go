@@ -20,10 +20,9 @@ func Complete(t testing.TB, list, typeName, pattern string, leftOut ...string) {
 	}
 	for _, v := range variables(t, "*.go") {
 		if v.name == list {
-			ast.Inspect(v.value, func(n ast.Node) bool {
+			for n := range ast.Preorder(v.value) {
 				listed[nameOf(n)] = true
-				return true
-			})
+			}
 		}
 	}
 	found := 0
