@@ -25,8 +25,8 @@ func readFrames(in io.ReaderAt, size int64, read lineReader, each func(history.R
 		return false, err
 	}
 	defer lines.Close()
-	cut, err := readLines(padding.NewReader(lines), read, each)
-	if wrong := (*callerError)(nil); err != nil && !errors.As(err, &wrong) {
+	cut, err := read(padding.NewReader(lines), each)
+	if err != nil {
 		err = fmt.Errorf("damaged: %w", err)
 	}
 	return cut || whole < size || size == 0, err
@@ -68,23 +68,8 @@ func newUnpacker(in io.Reader) (*zstd.Decoder, error) {
 	return zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(frameUnpacked), zstd.WithDecoderLowmem(true))
 }
 
-// callerError is an error of the function that was given records.
-type callerError struct{ error }
-
-func (e *callerError) Unwrap() error { return e.error }
-
 // lineReader is history.ReadLines, or ReadSettled.
 type lineReader func(io.Reader, func(history.Record) error) (torn bool, err error)
-
-// readLines gives JSON lines to each. A last line that is cut off is torn, and no error.
-func readLines(in io.Reader, read lineReader, each func(history.Record) error) (torn bool, err error) {
-	return read(in, func(r history.Record) error {
-		if err := each(r); err != nil {
-			return &callerError{err}
-		}
-		return nil
-	})
-}
 
 // untilError ends where its reader fails.
 type untilError struct{ r io.Reader }

@@ -172,16 +172,21 @@ func (r *Run) records(read lineReader, each func(history.Record) error) (torn bo
 		return false, err
 	}
 	defer f.Close()
+	var eachErr error // it says nothing about the file, so it is returned as it is
+	take := func(record history.Record) error {
+		eachErr = each(record)
+		return eachErr
+	}
 	switch form(f) {
 	case packed:
-		torn, err = readFrames(f, size, read, each)
+		torn, err = readFrames(f, size, read, take)
 	case jsonLines:
-		torn, err = readLines(f, read, each)
+		torn, err = read(f, take)
 	default:
 		err = ErrText
 	}
-	if wrong, ok := errors.AsType[*callerError](err); ok {
-		return torn, wrong.error
+	if eachErr != nil {
+		return torn, eachErr
 	}
 	if err != nil {
 		return torn, fmt.Errorf("read %s: %w", f.Name(), err)
