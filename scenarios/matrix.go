@@ -142,27 +142,20 @@ func (m *Matrix) CellsWith(build func(cell Cell, set func(*Scenario)) (*Scenario
 	if n := (len(m.Scenarios)*len(combinations) + len(m.Include)) * len(m.Seeds); n > maxCells {
 		return nil, fmt.Errorf("matrix: %d cells; at most %d", n, maxCells)
 	}
-	var cells []Cell
-	add := func(file string, settings []setting) error {
-		for _, seed := range m.Seeds {
-			cell, err := newCell(file, settings, seed, build)
-			if err != nil {
-				return err
-			}
-			cells = append(cells, cell)
-		}
-		return nil
-	}
+	var variants []Include
 	for _, file := range m.Scenarios {
 		for _, settings := range combinations {
-			if err := add(file, settings); err != nil {
-				return nil, err
-			}
+			variants = append(variants, Include{file, settings})
 		}
 	}
-	for _, extra := range m.Include {
-		if err := add(extra.Scenario, extra.Settings); err != nil {
-			return nil, err
+	var cells []Cell
+	for _, variant := range append(variants, m.Include...) {
+		for _, seed := range m.Seeds {
+			cell, err := newCell(variant.Scenario, variant.Settings, seed, build)
+			if err != nil {
+				return nil, err
+			}
+			cells = append(cells, cell)
 		}
 	}
 	return cells, nil
