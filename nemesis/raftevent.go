@@ -53,12 +53,10 @@ func (r *run) knownLeader() (history.NodeID, <-chan struct{}) {
 
 // awaitChange reports whether a channel is closed before some time.
 func (r *run) awaitChange(ctx context.Context, changed <-chan struct{}, until time.Duration) bool {
-	timer := time.NewTimer(until - r.Now())
-	defer timer.Stop()
 	select {
 	case <-changed:
 		return true
-	case <-timer.C:
+	case <-time.After(until - r.Now()):
 	case <-ctx.Done():
 	}
 	return false

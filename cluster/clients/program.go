@@ -199,12 +199,10 @@ func (c *process) greet(ctx context.Context) error {
 func (c *process) end(wait bool) (byItself bool) {
 	c.in.Close()
 	if wait {
-		timer := time.NewTimer(exitTimeout)
-		defer timer.Stop()
 		select {
 		case <-c.Done():
 			byItself = true
-		case <-timer.C:
+		case <-time.After(exitTimeout):
 		}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), endTimeout)

@@ -169,12 +169,10 @@ func (w *witnesses) readOf(key string) history.Request {
 
 // rest waits for some time, or until there is a new leader. It reports false if ctx has ended.
 func (w *witnesses) rest(ctx context.Context, length time.Duration, changed <-chan struct{}) bool {
-	timer := time.NewTimer(length)
-	defer timer.Stop()
 	select {
 	case <-changed:
 		_ = sleep.For(ctx, time.Millisecond) // the write that has shown the new leader is about to become the newest one
-	case <-timer.C:
+	case <-time.After(length):
 	case <-ctx.Done():
 	}
 	return ctx.Err() == nil

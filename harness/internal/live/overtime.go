@@ -83,10 +83,8 @@ func (r *Run) DuringLoad(ctx context.Context, at time.Duration) error {
 	if r.Overtime == nil || at <= r.End {
 		return r.Until(ctx, at)
 	}
-	timer := time.NewTimer(at - r.Rec.Now())
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(at - r.Rec.Now()):
 	case <-r.Overtime.over:
 	case <-ctx.Done():
 	}

@@ -46,10 +46,8 @@ func (o *openings) accepted(node history.NodeID) {
 // each time. It ends early when the member accepts another watch, such as the observer's, which keeps trying.
 func (s *Set) backOff(ctx context.Context, refusals int, accepted <-chan struct{}) {
 	began := s.Rec.Now()
-	timer := time.NewTimer(min(resumeAfter<<min(refusals, 10), resumeLatest))
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(min(resumeAfter<<min(refusals, 10), resumeLatest)):
 	case <-accepted:
 	case <-ctx.Done():
 	}

@@ -129,13 +129,11 @@ func (d *Disk) failsAt(ctx context.Context, c levers.PowerCut, others <-chan str
 	}
 	dark := d.dark
 	d.mu.Unlock()
-	timer := time.NewTimer(patience)
-	defer timer.Stop()
 	select {
 	case <-dark:
 		return true
 	case <-others:
-	case <-timer.C:
+	case <-time.After(patience):
 	case <-ctx.Done():
 	}
 	return false
@@ -298,11 +296,7 @@ func (d *Disk) decide(kind string, late bool) (wait func(), errno syscall.Errno)
 		d.events.Delayed++
 		draw := rand.New(rand.NewPCG(uint64(d.events.Delayed), 0)) // so that a simulation is the same each time
 		takes := f.SyncDelay - f.SyncJitter + time.Duration(draw.Int64N(2*int64(f.SyncJitter)+1))
-		return func() {
-			delay := time.NewTimer(takes)
-			defer delay.Stop()
-			either(changed, dead, delay.C)
-		}, 0
+		return func() { either(changed, dead, time.After(takes)) }, 0
 	case f.FailWrites:
 		d.events.Refused++
 		return nil, syscall.EIO

@@ -150,13 +150,11 @@ func (s *stream) arrive(c chunk) {
 // deliver delivers the chunk when it is due and its edge is open.
 func (s *stream) deliver(c chunk) {
 	if wait := time.Until(c.due); wait > 0 {
-		timer := time.NewTimer(wait)
 		select {
-		case <-timer.C:
+		case <-time.After(wait):
 		case <-c.lifted:
 		case <-s.conn.over:
 		}
-		timer.Stop()
 	}
 	if c.caught != nil {
 		c.held = s.witness != nil

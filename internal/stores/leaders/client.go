@@ -124,13 +124,11 @@ func (c *client) await(ctx context.Context, s *search) history.NodeID {
 		if news == nil {
 			return node
 		}
-		timer := time.NewTimer(askEvery)
 		select {
 		case <-news:
-		case <-timer.C:
+		case <-time.After(askEvery):
 		case <-ctx.Done():
 		}
-		timer.Stop()
 		s.asked, s.waiting = nil, true
 	}
 	return ""
