@@ -52,8 +52,7 @@ func benchCommand(a *app) *cobra.Command {
 	addBenchmarkFlags(cmd)
 	cmd.SetFlagErrorFunc(explainBenchFlag)
 	r := addRunning(cmd)
-	r.addHosts(cmd)
-	r.addGenerators(cmd)
+	r.addMachines(cmd)
 	r.addSimulate(cmd)
 	cmd.Flags().Lookup(simulateFlag).Usage = "count the work per operation in a simulation, instead of measuring time; builds the server with Go"
 	rep, against := addRepeating(cmd), addBase(cmd)

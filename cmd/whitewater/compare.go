@@ -80,9 +80,9 @@ func compareCommand(a *app) *cobra.Command {
 		c.Allow(*allow)
 		a.files.present(c.Exit, nil)
 		unwritten := errors.Join(
-			writeComparison("html", *page, c, html.WriteComparison),
-			writeComparison("junit", *junit, c, compare.WriteJUnit),
-			writeComparison("markdown", *markdown, c, compare.WriteMarkdown))
+			writeAsked("html", *page, func(w io.Writer) error { return html.WriteComparison(w, c) }),
+			writeAsked("junit", *junit, func(w io.Writer) error { return compare.WriteJUnit(w, c) }),
+			writeAsked("markdown", *markdown, func(w io.Writer) error { return compare.WriteMarkdown(w, c) }))
 		switch output.value {
 		case "json":
 			err = compare.WriteJSON(a.out, c)
@@ -168,15 +168,4 @@ func (a *app) writeBaseline(root string, refs []string, file string) error {
 	}
 	a.notes(compare.RunWarnings(runs))
 	return environment(writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }))
-}
-
-// writeComparison writes the file of a flag, if it has one.
-func writeComparison(flag, file string, c *compare.Comparison, write func(io.Writer, *compare.Comparison) error) error {
-	if file == "" {
-		return nil
-	}
-	if err := writeFile(file, func(w io.Writer) error { return write(w, c) }); err != nil {
-		return environment(fmt.Errorf("--%s: %w", flag, err))
-	}
-	return nil
 }

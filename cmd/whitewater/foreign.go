@@ -227,10 +227,7 @@ func unzipped(name string) (*history.History, error) {
 // foreignChecks are the checks of a history that another tool recorded. Whether enough happened is that tool's business;
 // and nothing can be said of what is still there at the end, if it wasn't read.
 func (a *app) foreignChecks(h *history.History) (names []string) {
-	looked := false
-	for i := range h.Ops {
-		looked = looked || h.Ops[i].Stage == history.Final
-	}
+	looked := slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Stage == history.Final })
 	for _, c := range checker.All {
 		switch {
 		case h.Meta.HasTrait(traits.Imported) && c.Name == "activity":

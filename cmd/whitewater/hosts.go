@@ -17,8 +17,10 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-func (r *running) addHosts(cmd *cobra.Command) {
+// addMachines adds the flags that spread a run's members and its load.
+func (r *running) addMachines(cmd *cobra.Command) {
 	addPlacement(cmd, &r.place, "run the members")
+	cmd.Flags().IntVar(&r.Generators, "generators", 1, "number of processes that send the load, each with its own keys (docs/BENCH.md)")
 }
 
 // site returns the place that the flags choose for members. It doesn't read the files that they name.

@@ -92,8 +92,11 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 	if err != nil {
 		return nil, err
 	}
-	s, err := flags.again(run, how.noClaims)
+	s, err := storedScenario(run)
 	if err != nil {
+		return nil, err
+	}
+	if err := flags.apply(s, how.noClaims); err != nil {
 		return nil, err
 	}
 	how.choose(s)
@@ -130,15 +133,6 @@ func (a *app) checkForeign(ctx context.Context, h *history.History, s *scenarios
 	results := checker.Judge(ctx, h, s.Checks, harness.LimitsOf(s))
 	return reports.Summarise(h, results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Claims: stated, Chosen: chosen,
 		Reproduce: summary.Reproduce{Command: followup.CallWith(a.args), Commands: commands}}), nil
-}
-
-// again is the scenario of a stored run with this call's flags; the default one for a bare history.
-func (o *overrides) again(run *store.Run, noClaims bool) (*scenarios.Scenario, error) {
-	s, err := storedScenario(run)
-	if err != nil {
-		return nil, err
-	}
-	return s, o.apply(s, noClaims)
 }
 
 // storedScenario is the scenario that a run was carried out by; the default one for a bare history. Words that are no

@@ -108,14 +108,20 @@ func (a *app) result(o *outputs, s *reports.Summary) error {
 func (o *outputs) writeCopies(export func(w io.Writer, format, folder string) error) (all error) {
 	for _, c := range copyFlags {
 		path := *o.copies[c.format]
-		if path == "" {
-			continue
-		}
-		if err := writeFile(path, func(w io.Writer) error { return export(w, c.format, filepath.Dir(path)) }); err != nil {
-			all = errors.Join(all, environment(fmt.Errorf("--%s: %w", c.flag, err)))
-		}
+		all = errors.Join(all, writeAsked(c.flag, path, func(w io.Writer) error { return export(w, c.format, filepath.Dir(path)) }))
 	}
 	return all
+}
+
+// writeAsked writes the file of a flag, if it has one.
+func writeAsked(flag, path string, write func(io.Writer) error) error {
+	if path == "" {
+		return nil
+	}
+	if err := writeFile(path, write); err != nil {
+		return environment(fmt.Errorf("--%s: %w", flag, err))
+	}
+	return nil
 }
 
 // exportRun writes a run's report in one format, for a file in the given folder. The links of the page lead from there to the run's folder,

@@ -35,8 +35,7 @@ func replayCommand(a *app) *cobra.Command {
 		ValidArgsFunction: completeRuns,
 	}
 	r := addRunning(cmd)
-	r.addHosts(cmd)
-	r.addGenerators(cmd)
+	r.addMachines(cmd)
 	r.addSimulate(cmd)
 	rep := addRepeating(cmd)
 	halt := addHalting(cmd)

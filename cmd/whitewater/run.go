@@ -53,8 +53,7 @@ func runCommand(a *app) *cobra.Command {
 	}
 	flags.addAll(cmd, runner.ClusterFlags, runner.LoadFlags, runner.FaultFlags, runner.CheckFlags, runner.AbortFlags)
 	r := addRunning(cmd)
-	r.addHosts(cmd)
-	r.addGenerators(cmd)
+	r.addMachines(cmd)
 	r.addSimulate(cmd)
 	repeated := addRepeating(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -128,10 +127,6 @@ func addRunning(cmd *cobra.Command) *running {
 	r.metricsAddr = cmd.Flags().String("metrics-addr", "", "serve live OpenMetrics at this address, such as 127.0.0.1:9464")
 	r.out = addOutputs(cmd)
 	return r
-}
-
-func (r *running) addGenerators(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&r.Generators, "generators", 1, "number of processes that send the load, each with its own keys (docs/BENCH.md)")
 }
 
 // check returns the named scenario with the flags applied, and keeps its notes for the results.
