@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
@@ -39,16 +39,14 @@ var reset = Fault{
 		if shapeName(hit.Shape) == "members" && len(c.Nodes) < 2 {
 			return nil, fmt.Errorf("the cluster has no proxies between members")
 		}
-		ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-		var closing sync.WaitGroup
-		closing.Go(func() {
+		stop := parallel.Start(context.WithoutCancel(ctx), func(ctx context.Context) {
 			rng, life := rand.New(rand.NewPCG(hit.Seed, 4)), aWait.in(hit.Shape, usualLife)
 			for ctx.Err() == nil {
 				hit.Count.Add(int64(closeAll(c, hit)))
 				_ = sleep.For(ctx, span(rng, life.Min, life.Max))
 			}
 		})
-		return func(context.Context) error { cancel(); closing.Wait(); return nil }, nil
+		return func(context.Context) error { stop(); return nil }, nil
 	},
 	Verify: func(_ context.Context, _ *cluster.Cluster, hit Hit) (string, bool) {
 		return fmt.Sprintf("%d connections were closed", hit.Count.Load()), hit.Count.Load() > 0

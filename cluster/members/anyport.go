@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
@@ -37,14 +38,12 @@ func (g *Group) followPorts(m *Member) error {
 		return Environment("prepare "+m.Name, err)
 	}
 	m.follower = &portFollower{group: g}
-	ctx, stop := context.WithCancel(context.Background())
-	var polling sync.WaitGroup
-	polling.Go(func() {
+	stop := parallel.Start(context.Background(), func(ctx context.Context) {
 		for sleep.For(ctx, listenerPollInterval) == nil {
 			m.findPorts()
 		}
 	})
-	g.stopFollowing = append(g.stopFollowing, stop, polling.Wait)
+	g.stopFollowing = append(g.stopFollowing, stop)
 	return nil
 }
 

@@ -8,10 +8,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // build compiles one program in a scratch module and moves it into the cache when it is complete.
@@ -56,19 +57,11 @@ const stillEvery = 30 * time.Second
 // Announce says that a step begins, and then how long it has taken so far, until done is called.
 func Announce(say func(string), prefix, step string) (done func()) {
 	say(prefix + step)
-	stop := make(chan struct{})
-	var saying sync.WaitGroup
-	saying.Go(func() {
-		for took := stillEvery; ; took += stillEvery {
-			select {
-			case <-stop:
-				return
-			case <-time.After(stillEvery):
-				say(fmt.Sprintf("%sstill %s after %v", prefix, strings.Fields(step)[0], took))
-			}
+	return parallel.Start(context.Background(), func(ctx context.Context) {
+		for took := stillEvery; sleep.For(ctx, stillEvery) == nil; took += stillEvery {
+			say(fmt.Sprintf("%sstill %s after %v", prefix, strings.Fields(step)[0], took))
 		}
 	})
-	return func() { close(stop); saying.Wait() }
 }
 
 // goCommand runs the go command and returns its output. An interrupted go command removes its own temporary files, so it gets

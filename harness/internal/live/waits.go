@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
@@ -27,18 +28,12 @@ func (w *Waits) For(what string) (done func()) {
 	if w == nil {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(context.Background())
 	began := time.Now()
-	var showing sync.WaitGroup
-	showing.Go(func() {
+	return parallel.Start(context.Background(), func(ctx context.Context) {
 		for pause := firstNotice; sleep.For(ctx, pause) == nil; pause = nextNotice {
 			w.notice(what, began, pause)
 		}
 	})
-	return func() {
-		cancel()
-		showing.Wait()
-	}
 }
 
 // notice shows a wait, unless it was explained in more detail during the last pause.

@@ -6,10 +6,10 @@ import (
 	"math/rand/v2"
 	"os"
 	"runtime"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
@@ -32,18 +32,12 @@ func Watch(dir string, most int) (l *Limit, stop func()) {
 		perCPU = mostPerCPUUnmeasured
 	}
 	l = newLimit(m.cpus, cmp.Or(most, perCPU*m.cpus))
-	ctx, cancel := context.WithCancel(context.Background())
-	var watching sync.WaitGroup
-	watching.Go(func() { m.watchDisk(ctx, dir) })
-	watching.Go(func() {
+	watchDisk := func(ctx context.Context) { m.watchDisk(ctx, dir) }
+	return l, parallel.Start(context.Background(), watchDisk, func(ctx context.Context) {
 		for ctx.Err() == nil {
 			l.follow(m.read(ctx))
 		}
 	})
-	return l, func() {
-		cancel()
-		watching.Wait()
-	}
 }
 
 // machine takes the readings.

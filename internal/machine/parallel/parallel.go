@@ -1,7 +1,8 @@
-// Package parallel calls a function for all items of a list at the same time, each in a goroutine of its own, and waits for them all.
+// Package parallel makes several calls at the same time, each in a goroutine of its own, and waits for them all.
 package parallel
 
 import (
+	"context"
 	"errors"
 	"sync"
 )
@@ -24,3 +25,16 @@ func Map[T, R any](items []T, do func(T) R) []R {
 
 // Try joins the errors in the order of their items. An error doesn't stop the other calls.
 func Try[T any](items []T, do func(T) error) error { return errors.Join(Map(items, do)...) }
+
+// Start runs some tasks in the background, in their order. stop ends their context, and waits until they have returned.
+func Start(ctx context.Context, tasks ...func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	for _, task := range tasks {
+		running.Go(func() { task(ctx) })
+	}
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
