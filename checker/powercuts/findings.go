@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
@@ -69,9 +70,7 @@ func fileLosses(f *check.Findings, p *powerCuts, risks []risk) {
 func (p *powerCuts) tried() (cuts []history.DiskStart) {
 	for _, e := range p.disks {
 		for _, s := range e.Disk.Starts {
-			if cut := (history.DiskStart{At: s.At, Op: s.Op}); !slices.Contains(cuts, cut) {
-				cuts = append(cuts, cut)
-			}
+			cuts = distinct.Append(cuts, history.DiskStart{At: s.At, Op: s.Op})
 		}
 	}
 	return cuts

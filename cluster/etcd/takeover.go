@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // takeOver makes a cluster that has started from the user's data ready for the load: without authentication, alarms, or members that don't
@@ -155,7 +155,5 @@ func (s *system) finishPromotion(ctx context.Context, c pb.ClusterClient, id uin
 
 // note adds a sentence about the user's data to the result, once.
 func (s *system) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(s.data.Notes, text) {
-		s.data.Notes = append(s.data.Notes, text)
-	}
+	s.data.Notes = distinct.Append(s.data.Notes, fmt.Sprintf(format, args...))
 }

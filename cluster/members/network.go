@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
 	"github.com/whitewater-kv/whitewater/internal/machine/packets"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // ClientLinks returns the links from this program to the members.
@@ -72,9 +73,7 @@ type networkLever struct{ *Group }
 func (n networkLever) ends(nodes ...history.NodeID) (all []machine.Links) {
 	for _, id := range nodes {
 		for _, m := range n.machinesOf(id) {
-			if l := m.Links(); !slices.Contains(all, l) {
-				all = append(all, l)
-			}
+			all = distinct.Append(all, m.Links())
 		}
 	}
 	return all

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -76,9 +77,7 @@ func (p *prepared) guests() []string {
 }
 
 func (p *prepared) warn(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(p.warnings, text) {
-		p.warnings = append(p.warnings, text)
-	}
+	p.warnings = distinct.Append(p.warnings, fmt.Sprintf(format, args...))
 }
 
 // findPlaces returns where a slow place is in a binary, and whether that is at its line. If the line has no call that can pause, the

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -86,10 +87,7 @@ func (e *etcdTest) watch(number int, l history.Line) error {
 	if l.Watch.User != "" {
 		return errUsers
 	}
-	w := &openWatch{Watch: l.Watch, number: number, from: l.Watch.Start, recorded: recorded}
-	if w.from == 0 {
-		w.from = e.store.Revision() + 1
-	}
+	w := &openWatch{Watch: l.Watch, number: number, from: cmp.Or(l.Watch.Start, e.store.Revision()+1), recorded: recorded}
 	e.Watches, w.next = true, w.from
 	e.printf("watch%d := watch(t, %s, %s)", number, client(l.Node), watchArguments(l.Watch))
 	if w.from < e.store.Compacted {
