@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -224,22 +225,18 @@ func (p *probes) ask(ctx context.Context, node history.NodeID, write bool) bool 
 // tail goes on reading at the victims for a while after they are healed.
 func (p *probes) tail(ctx context.Context, hit nemesis.Hit) {
 	deadline := p.run.Rec.Now() + probeTail
-	var tailing sync.WaitGroup
-	for _, node := range hit.Nodes {
+	parallel.Do(hit.Nodes, func(_ int, node history.NodeID) {
 		if len(p.senders[node]) == 0 {
-			continue
+			return
 		}
 		w := p.senders[node][0]
-		tailing.Go(func() {
-			for ctx.Err() == nil && p.run.Rec.Now() < deadline {
-				p.run.Limiter.WaitProbe(ctx)
-				tryCtx, cancel := context.WithTimeout(ctx, probeTail)
-				w.Now(tryCtx, history.Probe, p.get())
-				cancel()
-				p.run.Until(ctx, p.run.Rec.Now()+probeTailStep)
-			}
-		})
-	}
-	tailing.Wait()
+		for ctx.Err() == nil && p.run.Rec.Now() < deadline {
+			p.run.Limiter.WaitProbe(ctx)
+			tryCtx, cancel := context.WithTimeout(ctx, probeTail)
+			w.Now(tryCtx, history.Probe, p.get())
+			cancel()
+			p.run.Until(ctx, p.run.Rec.Now()+probeTailStep)
+		}
+	})
 	p.pending.Wait()
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -43,32 +42,28 @@ func (f *reading) finalReads(ctx context.Context, through []history.NodeID, rota
 	if f.Written.TooMany.Load() {
 		f.Log.Info("final reads: too many keys to read one by one; using only range reads")
 	}
-	var pending sync.WaitGroup
 	var failed atomic.Bool
 	revisions = make([]int64, len(f.Cluster.Nodes))
 	waiting := make([]cluster.Client, len(f.Cluster.Nodes))
-	for i, node := range f.Cluster.Nodes {
+	parallel.Do(f.Cluster.Nodes, func(i int, node history.NodeID) {
 		if !slices.Contains(through, node) {
-			continue
+			return
 		}
-		pending.Go(func() {
-			switch client, err := f.dialFinal(ctx, node, keys); {
-			case errors.Is(err, errUnserved):
-				failed.Store(true)
-			case err != nil:
-				f.Log.Warn("final reads", "node", node, "err", err)
-			case f.Cluster.StaleReads:
-				waiting[i] = client
-			default:
-				defer client.Close()
-				if !rotates {
-					f.finalReadsAt(ctx, node, client, keys)
-				}
-				revisions[i] = f.finalRanges(ctx, node, client)
+		switch client, err := f.dialFinal(ctx, node, keys); {
+		case errors.Is(err, errUnserved):
+			failed.Store(true)
+		case err != nil:
+			f.Log.Warn("final reads", "node", node, "err", err)
+		case f.Cluster.StaleReads:
+			waiting[i] = client
+		default:
+			defer client.Close()
+			if !rotates {
+				f.finalReadsAt(ctx, node, client, keys)
 			}
-		})
-	}
-	pending.Wait()
+			revisions[i] = f.finalRanges(ctx, node, client)
+		}
+	})
 	if f.Cluster.StaleReads {
 		f.staleFinalReads(ctx, waiting, keys, revisions)
 	}

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 )
 
 // awaitService tries to read a key through a member until that works, and returns the client with which it did. After
@@ -46,23 +46,19 @@ func (f *reading) recoveryTime() time.Duration {
 // recordRefusals asks the members that haven't recovered for a key, and records why they don't serve it. That often says what is wrong.
 func (f *reading) recordRefusals(ctx context.Context, working []history.NodeID) {
 	keys := f.writtenKeys()
-	var asking sync.WaitGroup
-	for _, node := range f.Cluster.Nodes {
+	parallel.Do(f.Cluster.Nodes, func(_ int, node history.NodeID) {
 		if len(keys) == 0 || slices.Contains(working, node) {
-			continue
+			return
 		}
-		asking.Go(func() {
-			client, why, refusal := f.tryRead(ctx, node, keys[0])
-			if client != nil {
-				client.Close()
-				return
-			}
-			s := f.Status(ctx, node)
-			s.Unserved, s.Refusal = why, refusal
-			f.Rec.AddStatus(s)
-		})
-	}
-	asking.Wait()
+		client, why, refusal := f.tryRead(ctx, node, keys[0])
+		if client != nil {
+			client.Close()
+			return
+		}
+		s := f.Status(ctx, node)
+		s.Unserved, s.Refusal = why, refusal
+		f.Rec.AddStatus(s)
+	})
 }
 
 var errUnserved = errors.New("the member serves no reads")

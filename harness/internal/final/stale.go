@@ -3,7 +3,6 @@ package final
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -47,16 +46,12 @@ func (f *reading) staleFinalReads(ctx context.Context, clients []cluster.Client,
 	if f.Written.TooMany.Load() { // only ranges show these keys, and nothing says when they have settled
 		_ = f.Until(ctx, until)
 	}
-	var pending sync.WaitGroup
-	for n, client := range clients {
+	parallel.Do(clients, func(n int, client cluster.Client) {
 		if client != nil {
-			pending.Go(func() {
-				defer client.Close()
-				revisions[n] = f.finalRanges(ctx, f.Cluster.Nodes[n], client)
-			})
+			defer client.Close()
+			revisions[n] = f.finalRanges(ctx, f.Cluster.Nodes[n], client)
 		}
-	}
-	pending.Wait()
+	})
 }
 
 // readSettled reads a key through all readers. Each records one operation, which lasts until the last attempt and has its answer.
