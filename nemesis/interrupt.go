@@ -76,15 +76,11 @@ func interrupt(ctx context.Context, c *cluster.Cluster, hit Hit, maintenance fun
 		after[n] = time.Duration(rng.Int64N(int64(interruptWithin)))
 	}
 	return parallel.Try(hit.Nodes, func(n history.NodeID) error {
-		maintaining, stop := context.WithCancel(ctx)
-		ended := make(chan error, 1)
-		go func() { ended <- maintenance(maintaining, n) }()
-		err := sleep.For(ctx, after[n])
-		if err == nil {
-			err = endProcess(ctx, "kill", c.Process.Kill)(n)
+		stop := parallel.Start(ctx, func(ctx context.Context) { _ = maintenance(ctx, n) })
+		defer stop()
+		if err := sleep.For(ctx, after[n]); err != nil {
+			return err
 		}
-		stop()
-		<-ended
-		return err
+		return endProcess(ctx, "kill", c.Process.Kill)(n)
 	})
 }

@@ -3,12 +3,13 @@ package hosts
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
+	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 )
 
@@ -64,26 +65,18 @@ func (d hostDisk) use(p Power) (levers.DiskEvents, error) {
 const hurryEvery = 20 * time.Millisecond
 
 func (d hostDisk) Darken(ctx context.Context, c levers.PowerCut, others <-chan struct{}) {
-	dark := make(chan struct{})
-	var hurrying sync.WaitGroup
-	hurrying.Go(func() {
+	stopHurrying := parallel.Start(context.Background(), func(hurrying context.Context) {
 		select {
 		case <-others:
-		case <-dark:
-			return
+		case <-hurrying.Done():
 		}
-		for {
+		for hurrying.Err() == nil {
 			_, _ = callBriefly[None](d.host, "Hurry", Power{Member: d.member})
-			select {
-			case <-dark:
-				return
-			case <-time.After(hurryEvery):
-			}
+			_ = sleep.For(hurrying, hurryEvery)
 		}
 	})
 	_, _ = call[None](ctx, d.host, "CutPower", Power{Member: d.member, Cut: c, Within: within(ctx)})
-	close(dark)
-	hurrying.Wait()
+	stopHurrying()
 }
 
 // Power is a question about a member's disk, or a change of it.

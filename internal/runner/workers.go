@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -25,8 +26,7 @@ import (
 type Workers struct {
 	lost     func(machine string, why error)
 	most     int
-	stop     context.CancelFunc
-	polling  sync.WaitGroup
+	stop     func()
 	provided capability.Set // by all of the machines
 
 	mu       sync.Mutex
@@ -72,19 +72,15 @@ func StartWorkers(ctx context.Context, machines []cluster.Outpost, most int, los
 			ws.provided.Missing = append(ws.provided.Missing, missing)
 		}
 	}
-	polling, stop := context.WithCancel(context.WithoutCancel(ctx))
-	ws.stop = stop
-	for _, w := range slices.Clone(ws.all) {
-		ws.polling.Go(func() { ws.poll(polling, w) })
-	}
+	started := slices.Clone(ws.all)
+	ws.stop = parallel.Start(context.WithoutCancel(ctx), func(ctx context.Context) {
+		parallel.Do(started, func(_ int, w *remote) { ws.poll(ctx, w) })
+	})
 	return ws, nil
 }
 
 // Close stops asking the workers. They end when their machines are closed.
-func (ws *Workers) Close() {
-	ws.stop()
-	ws.polling.Wait()
-}
+func (ws *Workers) Close() { ws.stop() }
 
 // Most is how many runs the workers may ever have at once.
 func (ws *Workers) Most() (most int) {

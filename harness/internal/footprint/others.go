@@ -5,11 +5,11 @@ import (
 	"net/netip"
 	"os"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -43,20 +43,17 @@ func (o *others) start(now func() time.Duration) (endLoad func()) {
 	if o == nil {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(context.Background())
 	loadEnded := make(chan struct{})
-	var measuring sync.WaitGroup
 	first := o.takeSample(now())
 	o.delays.Cores = first.usage.Cores
-	measuring.Go(func() { o.follow(ctx, first, now, loadEnded) })
-	measuring.Go(func() { o.lateness.watch(ctx, now) })
+	tasks := []func(context.Context){
+		func(ctx context.Context) { o.follow(ctx, first, now, loadEnded) },
+		func(ctx context.Context) { o.lateness.watch(ctx, now) },
+	}
 	if o.dir != "" {
-		measuring.Go(func() { o.stalls.watch(ctx, o.dir, now) })
+		tasks = append(tasks, func(ctx context.Context) { o.stalls.watch(ctx, o.dir, now) })
 	}
-	o.stop = func() {
-		cancel()
-		measuring.Wait()
-	}
+	o.stop = parallel.Start(context.Background(), tasks...)
 	return func() { close(loadEnded) }
 }
 

@@ -3,12 +3,12 @@ package survey
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inventory"
 )
@@ -33,16 +33,14 @@ type LeakSearch struct {
 	timers  map[string]time.Duration
 	applied uint64 // before the load; 0 = memory isn't looked at
 	entries uint64 // since then
-
-	stop    context.CancelFunc
-	looking sync.WaitGroup
+	stop    func()
 }
 
 // SearchLeaks takes the first inventories, and goes on during a load of some length.
 func SearchLeaks(ctx context.Context, take inventory.Taker, c *cluster.Cluster, length time.Duration) *LeakSearch {
 	s := &LeakSearch{take: take, cluster: c, timers: map[string]time.Duration{}}
 	s.applied = s.highestEntry(ctx)
-	note := func() {
+	note := func(ctx context.Context) {
 		all := s.all(ctx)
 		for _, node := range c.Nodes {
 			if inv, answered := all[node]; answered {
@@ -50,11 +48,10 @@ func SearchLeaks(ctx context.Context, take inventory.Taker, c *cluster.Cluster, 
 			}
 		}
 	}
-	note()
-	ctx, s.stop = context.WithCancel(ctx)
-	s.looking.Go(func() {
+	note(ctx)
+	s.stop = parallel.Start(ctx, func(ctx context.Context) {
 		for i := 0; i < 2*inventoriesOfLoad && sleep.For(ctx, length/inventoriesOfLoad) == nil; i++ {
-			note()
+			note(ctx)
 		}
 	})
 	return s
@@ -109,7 +106,6 @@ func (s *LeakSearch) Finish(ctx context.Context, rec *history.Recorder) {
 		return
 	}
 	s.stop()
-	s.looking.Wait()
 	h := rec.History()
 	if h.Meta.Converged == 0 || slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayRemain() }) {
 		return // members that wait for another one rightly hold on to their work
