@@ -16,11 +16,10 @@ import (
 
 // follower follows one run. All who look at the run share it, so that its history is read once.
 type follower struct {
-	mu     sync.Mutex
-	tail   *store.Tail
-	flow   *flow
-	behind bool      // there is more to read
-	used   time.Time // under the site's lock
+	mu   sync.Mutex
+	tail *store.Tail
+	flow *flow
+	used time.Time // under the site's lock
 }
 
 // The bounds of following: runs at a time, and the parts of a long history that one look reads.
@@ -33,18 +32,19 @@ const (
 func (f *follower) look(tell func(*flow, bool)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.behind = true
+	behind := true // there is more to read
 	for range partsPerLook {
 		records, err := f.tail.Next()
 		if err != nil {
 			return err
 		}
-		if f.behind = len(records) > 0; !f.behind {
+		if len(records) == 0 {
+			behind = false
 			break
 		}
 		f.flow.add(records)
 	}
-	tell(f.flow, f.behind)
+	tell(f.flow, behind)
 	return nil
 }
 

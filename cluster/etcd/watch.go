@@ -94,10 +94,8 @@ func askForBookmarks(ctx context.Context, stream pb.Watch_WatchClient, once bool
 	for {
 		select {
 		case <-ticker.C:
-			if stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}}) != nil {
-				return
-			}
-			if once {
+			err := stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
+			if err != nil || once {
 				return
 			}
 		case <-ctx.Done():

@@ -26,6 +26,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner/handshake"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/stores/maelstrom"
+	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -100,11 +101,7 @@ func carryOut(ctx context.Context, job Job, cfg harness.Config, driver cluster.D
 }
 
 func readJob() (job Job, cfg harness.Config, err error) {
-	data, err := os.ReadFile(JobFile)
-	if err == nil {
-		err = json.Unmarshal(data, &job)
-	}
-	if err != nil {
+	if err := jsonfile.Read(JobFile, &job); err != nil {
 		return job, cfg, fmt.Errorf("read the job: %w", err)
 	}
 	cfg = harness.Config{Store: Runs, Simulated: true}
