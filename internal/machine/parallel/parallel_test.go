@@ -1,8 +1,10 @@
 package parallel
 
 import (
+	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,5 +30,18 @@ func TestTryJoinsAllErrors(t *testing.T) {
 	}
 	if err := Try([]error{nil, nil}, same); err != nil {
 		t.Errorf("without errors: %v", err)
+	}
+}
+
+func TestStopWaitsForAllTasks(t *testing.T) {
+	var ended atomic.Int32
+	task := func(ctx context.Context) {
+		<-ctx.Done()
+		ended.Add(1)
+	}
+	stop := Start(t.Context(), task, task)
+	stop()
+	if ended.Load() != 2 {
+		t.Errorf("%d of 2 tasks have ended", ended.Load())
 	}
 }
