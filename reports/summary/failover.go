@@ -207,7 +207,7 @@ func (s *Summary) successor(h *history.History, i int, own Span) (next Leader, l
 		}
 	}
 	for _, l := range s.knownLeaders() {
-		if l.At > struck && l.At <= until && (isNew(l) || l.Term == 0 && l.At > f.Over()) {
+		if l.At > struck && l.At <= until && isNew(l) {
 			return l, 0
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
 // slowShutdown records a leader that steps down at 2 s and exits at 7 s. Its successor serves from 4 s on, and responses have no terms.
@@ -181,5 +182,36 @@ func TestACatchUpIsNotBlamedForAnEarlierKill(t *testing.T) {
 	}
 	if c := Summarise(h, nil, Options{}).Faults[0].CatchUp[0]; c.AtLeast > catchUp || c.Took < modelStrike+election+catchUp-healed {
 		t.Errorf("got %#v", c)
+	}
+}
+
+// In a store without terms, nobody takes over, and the old leader goes on once it is back.
+func TestTheOldLeadersReturnIsNoFailover(t *testing.T) {
+	h := killedLeader(rand.New(rand.NewPCG(1, 0)), time.Hour, 0)
+	h.Faults[0].TermBefore = 0
+	for i := range h.Statuses {
+		s := &h.Statuses[i]
+		if s.Term, s.Leader = 0, "n1"; s.At >= modelStrike && s.At < modelHeal+time.Second {
+			s.Leader = ""
+		}
+	}
+	addWrites(h, Span{modelStrike, modelHeal + time.Second})
+	if f := Summarise(h, nil, Options{}).Faults[0]; f.Failover != Never || f.FailoverAtLeast != modelHeal-modelStrike {
+		t.Errorf("the failover took %v to %v", f.FailoverAtLeast, f.Failover)
+	}
+}
+
+// Polls only bracket the time without a leader, so a limit close to it must not get the wrong verdict.
+func TestLeaderGapIsNeverMisjudged(t *testing.T) {
+	const truth = 1300 * time.Millisecond
+	want := map[string]claims.Verdict{"leader_gap < 1290ms": claims.Missed, "leader_gap < 1310ms": claims.Met, "leader_gap < 2s": claims.Met}
+	for seed := range uint64(30) {
+		for expr, right := range want {
+			c, _ := claims.Parse(expr)
+			got := Summarise(killedLeader(rand.New(rand.NewPCG(seed, 0)), truth, 0), nil, Options{Claims: []claims.Claim{c}}).Claims[0]
+			if got.Verdict != right && (got.Verdict != claims.Inconclusive || c.Limit == 2e9) {
+				t.Errorf("seed %d: %s is %s at %s", seed, expr, got.Verdict, got.ShowValue())
+			}
+		}
 	}
 }
