@@ -56,10 +56,10 @@ func TestResultsSayWhatWasMeasured(t *testing.T) {
 			"load workload register · 2 clients · values of up to 8 B",
 			"added 1 request of Whitewater's own around faults · the largest wrote 20.0 KiB to probe-last",
 			"a watch of all keys at 1 member",
-			"held back n3 got no load · the targets of 1 fault got no load",
+			"n3 got no load", "held back the targets of 1 fault got no load",
 			"1 leader change · 2 elections",
 		},
-		"markdown":     {"- held back: n3 got no load"},
+		"markdown":     {"- held back: the targets of 1 fault"},
 		"metrics-json": {`"all.p50{quiet,member=n1}": 0.002`, `"all.p50{faulty,member=n1}": 0.007`, `"all.p50{quiet,member=n2}": 0.04`},
 		"html":         {"already running at a:1, b:2", "the largest wrote 20.0 KiB to probe-last", "40.0 ms", ">2 elections<"},
 		"json": {

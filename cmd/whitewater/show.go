@@ -18,7 +18,7 @@ func showCommand(a *app) *cobra.Command {
 	}
 	root := storeFlag(cmd)
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json", "markdown")
-	verbose := cmd.Flags().Bool("verbose", false, "print all rows and columns of the result, and further details")
+	verbose := cmd.Flags().Bool("verbose", false, "print all rows and columns, and not only what fits 80 columns")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		file := map[string]string{"text": "summary.txt", "json": store.VerdictFile, "markdown": "summary.md"}[format.value]
 		if len(args) == 0 {

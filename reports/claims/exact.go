@@ -50,13 +50,18 @@ func (j *Judged) checks(results []checker.Result) {
 
 func (j *Judged) leaderGap(f Facts) {
 	j.span(f, f.LeaderGap, "the leaders were not observed")
+	if j.Value > 0 && f.LeaderPoll > 0 { // each of its ends was only seen at the next poll
+		j.Lo, j.Hi = max(0, j.Lo-float64(f.LeaderPoll)), j.Hi+float64(f.LeaderPoll)
+		j.spread = "the members are only asked for their leader every " + ShowDuration(f.LeaderPoll)
+	}
 	if j.Unit == Elections && !math.IsNaN(j.Value) {
 		if f.ElectionTimeout <= 0 {
 			j.Value, j.Lo, j.Hi = math.NaN(), math.NaN(), math.NaN()
 			j.unknown("the target's election timeout is not known")
 			return
 		}
-		j.exactly(j.Value / float64(f.ElectionTimeout))
+		timeout := float64(f.ElectionTimeout)
+		j.Value, j.Lo, j.Hi = j.Value/timeout, j.Lo/timeout, j.Hi/timeout
 	}
 }
 

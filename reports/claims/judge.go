@@ -70,6 +70,7 @@ type Facts struct {
 	CatchUps        []Recovery // one for each member that a fault affected
 	LeaderChanges   int        // negative: leaders were not observed
 	LeaderGap       func(phase string) (longest time.Duration, ok bool)
+	LeaderPoll      time.Duration // how far apart the looks at the leader were
 	Unavailable     func(phase string) (longest time.Duration, ok bool)
 	WriteGap        func(phase string) (longest time.Duration, ok bool)
 	WatchLag        *latency.Histogram

@@ -72,11 +72,12 @@ func peak(of func(Used) int64) measure {
 
 // database is the largest of the sizes that the members reported last in the claim's phase.
 func (j *Judged) database(f Facts) {
+	const lag = 500 * time.Millisecond // until the last writes are committed, and a poll has seen that
 	r, sizes := f.Recording, map[history.NodeID]int64{}
 	for i := range f.Statuses {
 		s := &f.Statuses[i]
 		inPhase := j.Phase == latency.All || history.PhaseAt(r.Phases, s.At) == j.Phase
-		if s.DBBytes > 0 && s.At <= r.Start+r.Length && inPhase {
+		if s.DBBytes > 0 && s.At <= r.Start+r.Length+lag && inPhase {
 			sizes[s.Node] = s.DBBytes
 		}
 	}

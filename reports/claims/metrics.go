@@ -89,7 +89,7 @@ var runMetrics = []definition{
 		Doc: "longest time without a leader that a majority agrees on; the unit can also be elections (election timeouts)"},
 		(*Judged).leaderGap},
 	{Metric{Name: "leader_changes", Unit: Number, WholeRun: true, Timeless: true,
-		Doc: "number of leader changes"},
+		Doc: "number of leader changes, including a leader's own re-election or restart"},
 		(*Judged).leaderChanges},
 	{Metric{Name: "unavailable.max", Unit: Duration, Gap: true, Timeless: true,
 		Doc: "longest time without a successful operation, in the cluster or on one member"},

@@ -52,8 +52,11 @@ func TestPostLoadFaultsChangeNoLeader(t *testing.T) {
 	for purpose, want := range map[string]claims.Verdict{history.ForcesElection: claims.Met, "": claims.Missed} {
 		h, err := history.ParseHistory(`meta nodes=(n1) load-start=1s load-end=5s
 			status n1 [1s] up running leader=n1 term=1
+			status n1 [5.8s] up running leader=n1 term=1
 			status n1 [6s] down killed
-			status n1 [9s] up running leader=n1 term=2`)
+			status n1 [6.2s] down killed
+			status n1 [9s] up running leader=n1 term=2
+			status n1 [9.2s] up running leader=n1 term=2`)
 		if err != nil {
 			t.Fatal(err)
 		}

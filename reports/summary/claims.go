@@ -21,7 +21,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: s.exceeded(generatorCPU, programCPU), Late: s.exceeded(sentLate, garbageCollection), LongestPause: s.Fidelity.GCPauseMax,
 		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
-		OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h), Storm: len(s.Storm) > 0,
+		LeaderPoll: s.LeaderPoll, OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h), Storm: len(s.Storm) > 0,
 		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes, Congested: s.congested(), Crowded: s.crowded(),
 		ManyClients: h.Meta.ClientsCapped || h.Meta.Clients+h.Meta.AddedClients >= manyClients,
 	}

@@ -141,6 +141,9 @@ func (s *Summary) loadParts() []string {
 	} else if n > 1 {
 		parts = append(parts, claims.Thousands(int64(n))+" watches")
 	}
+	if unloaded := s.unloaded(); len(unloaded) > 0 {
+		parts = append(parts, verdict.NodeList(unloaded)+" got no load")
+	}
 	return parts
 }
 
@@ -162,9 +165,6 @@ func (s *Summary) addedParts() (parts []string) {
 const smallProbe = 16
 
 func (s *Summary) heldBackParts() (parts []string) {
-	if unloaded := s.unloaded(); len(unloaded) > 0 {
-		parts = append(parts, verdict.NodeList(unloaded)+" got no load")
-	}
 	faults := 0
 	for i := range s.Faults {
 		if s.Faults[i].HeldBack {

@@ -18,7 +18,7 @@ const briefErrors, fullErrors = 3, 50
 // errors has the classes of errors, the most common first.
 func (b *builder) errors() table.Table {
 	t := table.Table{Title: "Errors", Columns: slices.Concat(
-		table.Keys("error"), table.Numbers("count"), table.Words("effect", "members"), table.Numbers("from", "until"),
+		table.Keys("error"), table.Numbers("count"), table.Words("effect", "members"), table.Extras("from", "until"),
 	)}
 	all := b.Errors
 	if most := b.limit(briefErrors, fullErrors); len(all) > most {

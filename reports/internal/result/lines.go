@@ -88,6 +88,9 @@ func (b *builder) leaders() (parts []string) {
 	if !slices.ContainsFunc(b.Leaders, func(l summary.Leader) bool { return l.Node != first.Node }) {
 		parts = append(parts, "leader "+string(first.Node))
 	}
+	if parts != nil && e.LeaderChanges > 0 {
+		parts = append(parts, "re-elected")
+	}
 	if e.LeaderChanges > 0 || first.Term == 0 {
 		parts = append(parts, plural(e.LeaderChanges, "leader change"))
 	}

@@ -21,7 +21,7 @@ func (b *builder) members() table.Table {
 	for _, m := range b.Cluster {
 		figures := b.figures("", "{member="+string(m.Node)+"}", measured)
 		gap, known := b.document.Measure(figures[unavailable].Figure)
-		if known && m.Unasked >= time.Second && 2*m.Unasked.Seconds() > gap.Value { // it may have been available meanwhile
+		if known && m.Unasked >= time.Second { // it may have been available meanwhile
 			figures[unavailable].Text = "≤ " + strings.TrimPrefix(gap.String(), "≥ ")
 		}
 		if hasFigure(figures) {
