@@ -15,14 +15,14 @@ type node struct {
 	at    int    // offset in the text, of lists and maps
 }
 
-// get is the value of a name in a map. Tools differ in the case of their members' names.
-func (n node) get(name string) (node, bool) {
+// get returns the value of a name in a map, or the zero node if there is none. Tools differ in the case of their members' names.
+func (n node) get(name string) node {
 	for i := 0; i+1 < len(n.items) && n.kind == 'm'; i += 2 {
 		if key := &n.items[i]; (key.kind == 'k' || key.kind == 's') && strings.EqualFold(key.text, name) {
-			return n.items[i+1], true
+			return n.items[i+1]
 		}
 	}
-	return node{}, false
+	return node{}
 }
 
 // placed says where in the input something is wrong.

@@ -55,7 +55,7 @@ func ReadEDN(data []byte, cas FailedCAS) (*history.History, []string, error) {
 
 // addForm takes an operation map, a list of them, or a map that holds such a list as its history.
 func (in *importer) addForm(form node) error {
-	if list, ok := form.get("history"); ok && list.kind == 'l' {
+	if list := form.get("history"); list.kind == 'l' {
 		form = list
 	}
 	forms := []node{form}
@@ -78,35 +78,26 @@ func (in *importer) addMap(op node) error {
 	if alone, err := in.record(op); alone || err != nil {
 		return err
 	}
-	e := event{at: op.at}
-	for _, member := range []struct {
-		name string
-		to   *string
-	}{{"process", &e.process}, {"type", &e.kind}, {"f", &e.f}, {"node", &e.node}, {"error", &e.reason}} {
-		value, _ := op.get(member.name)
-		*member.to = value.String()
-	}
 	for _, name := range []string{"process", "type"} {
-		if _, ok := op.get(name); !ok {
+		if op.get(name).kind == 0 {
 			return lacking(op, name)
 		}
 	}
-	e.value, _ = op.get("value")
-	e.key, _ = op.get("key")
+	e := event{
+		process: op.get("process").String(), kind: op.get("type").String(), f: op.get("f").String(),
+		node: op.get("node").String(), reason: op.get("error").String(),
+		key: op.get("key"), value: op.get("value"), effects: op.get(effectsKey), at: op.at,
+	}
 	if e.f == "" && !isTransaction(e.value) && e.process != nemesis {
 		return lacking(op, "f")
 	}
 	if e.kind == "ok" && e.value.kind == 0 && slices.Contains(reads, e.f) && otherName(op, "value") != "" {
 		return lacking(op, "value")
 	}
-	index, _ := op.get("index")
-	e.index, e.indexed = numeral(index.text).number()
-	final, _ := op.get("final?")
-	e.final = final.text == "true"
-	refused, _ := op.get("refused")
-	e.refused = refused.text == "true"
-	e.effects, _ = op.get(effectsKey)
-	if at, ok := op.get("time"); ok && at.kind != 'n' {
+	e.index, e.indexed = numeral(op.get("index").text).number()
+	e.final = op.get("final?").text == "true"
+	e.refused = op.get("refused").text == "true"
+	if at := op.get("time"); !at.isNil() {
 		var err error
 		if e.time, err = nanoseconds(at); err != nil {
 			return err

@@ -103,10 +103,7 @@ func (t *translator) bank(op *operation, key string, asked, returned node) (hist
 	switch {
 	case op.f == "transfer":
 		asked = given(op, asked, returned)
-		from, _ := asked.get("from")
-		to, _ := asked.get("to")
-		amount, _ := asked.get("amount")
-		return apply(op, bankPrefix+key, "transfer", vector(from, to, amount))
+		return apply(op, bankPrefix+key, "transfer", vector(asked.get("from"), asked.get("to"), asked.get("amount")))
 	case slices.Contains(reads, op.f):
 		req, res, _ := apply(op, bankPrefix+key, "read", nothing)
 		if op.kind != "ok" {
@@ -146,16 +143,16 @@ func balances(answer node, accounts map[string]bool) (items []node, ok bool) {
 // watched is a watch of a register, as in Jepsen's test of etcd: the values that it went through since this process's last
 // watch, and the revision that the watch had reached.
 func (t *translator) watched(op *operation, key string, returned node) (history.Request, history.Result, bool) {
-	log, ok := returned.get("log")
-	if !ok {
-		log, _ = returned.get("events")
+	log := returned.get("log")
+	if log.kind == 0 {
+		log = returned.get("events")
 	}
 	if op.kind == "ok" && (!log.isList() || slices.ContainsFunc(log.items, func(n node) bool { return !n.isScalar() })) {
 		return t.end(op, "a watch that doesn't say which values it saw, {:log [0 1 2], :revision 4}")
 	}
 	req, res, _ := apply(op, watchPrefix+t.named(key), op.f, nothing, log.items...)
-	if revision, ok := returned.get("revision"); ok && op.kind == "ok" {
-		res.Count, _ = revision.number()
+	if op.kind == "ok" {
+		res.Count, _ = returned.get("revision").number()
 	}
 	return req, res, true
 }

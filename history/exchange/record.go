@@ -18,11 +18,10 @@ type records struct {
 // record takes the operation map's :whitewater: a line, or an operation's number with its line. It reports whether the map
 // is no more than that.
 func (in *importer) record(op node) (alone bool, err error) {
-	own, ok := op.get(ownRecord)
+	own := op.get(ownRecord)
 	switch {
-	case !ok:
-		kind, _ := op.get("type")
-		if kind.String() == "invoke" {
+	case own.kind == 0:
+		if op.get("type").String() == "invoke" {
 			in.records.bare++
 		}
 		return false, nil

@@ -24,7 +24,7 @@ var otherNames = map[string][]string{
 // otherName is the member that an operation map has in the place of another; "" if it has none.
 func otherName(op node, name string) string {
 	for _, other := range otherNames[name] {
-		if value, ok := op.get(other); ok && !value.isNil() {
+		if !op.get(other).isNil() {
 			return other
 		}
 	}

@@ -151,10 +151,8 @@ func (f *facts) learn(op *operation, asked, returned node) {
 		}
 	case op.f == "transfer":
 		f.transfers = true
-		for _, side := range []string{"from", "to"} {
-			account, _ := asked.get(side)
-			f.accounts.add(account)
-		}
+		f.accounts.add(asked.get("from"))
+		f.accounts.add(asked.get("to"))
 	case op.f == "acquire" || op.f == "release":
 		f.locks = true
 	}
