@@ -124,11 +124,9 @@ func (x *natives) weakness(req *history.Request, res *history.Result) string {
 	case req.Limit != 0 && (res.More || res.Outcome != history.OK):
 		return weaker[4]
 	}
-	for _, side := range [][]history.Request{req.Then, req.Else} {
-		for i := range side {
-			if end := x.weakness(&side[i], &history.Result{More: true}); end != "" {
-				return end
-			}
+	for _, sub := range slices.Concat(req.Then, req.Else) {
+		if end := x.weakness(&sub, &history.Result{More: true}); end != "" {
+			return end
 		}
 	}
 	return ""
@@ -141,16 +139,10 @@ func (x *natives) other(key string) bool {
 
 // mixed reports whether a transaction is more than reads and writes of keys that only transactions read and write.
 func (x *natives) mixed(req *history.Request) bool {
-	for _, side := range [][]history.Request{req.Then, req.Else} {
-		for i := range side {
-			r := &side[i]
-			if simple := r.Kind == history.Get || r.Kind == history.Put && r.Lease == 0 || r.Kind == history.Delete && r.End == ""; !simple ||
-				x.alone[r.Key] || r.ReadOnly() && x.weakness(r, &history.Result{More: true}) != "" {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Concat(req.Then, req.Else), func(r history.Request) bool {
+		simple := r.Kind == history.Get || r.Kind == history.Put && r.Lease == 0 || r.Kind == history.Delete && r.End == ""
+		return !simple || x.alone[r.Key] || r.ReadOnly() && x.weakness(&r, &history.Result{More: true}) != ""
+	})
 }
 
 // put is a write, or an addition to a set.
