@@ -24,7 +24,9 @@ func AppendRecord(b []byte, r Record) []byte {
 		b = appendMembers(b, r.Response, responseFields.members)
 	case r.Fault != nil:
 		b = appendText(b, `{"type":"info","process":"nemesis","f":`, r.Fault.Name)
-		b = appendNumber(b, `,"time":`, int64(r.Fault.Start))
+		if r.Fault.Start != 0 {
+			b = strconv.AppendInt(append(b, `,"time":`...), int64(r.Fault.Start), 10)
+		}
 		b = appendValue(b, `,"fault":`, r.Fault)
 	case r.Status != nil:
 		b = appendValue(b, `{"type":"status","status":`, r.Status)
@@ -128,13 +130,6 @@ func appendEvent(b []byte, e *Event) []byte {
 		b = appendPair(append(b, `,"prev":`...), e.Prev)
 	}
 	return append(b, '}')
-}
-
-func appendNumber(b []byte, name string, n int64) []byte {
-	if n == 0 {
-		return b
-	}
-	return strconv.AppendInt(append(b, name...), n, 10)
 }
 
 // appendText appends a string. Bytes that are no UTF-8 cannot be in JSON: they become {"base64":"…"}.

@@ -44,10 +44,6 @@ type discoveries struct {
 	Clashes []Clash // in the order of revisions, once they are due
 }
 
-func (d *discoveries) add(more discoveries) {
-	d.Changes, d.Clashes = append(d.Changes, more.Changes...), append(d.Clashes, more.Clashes...)
-}
-
 // Change is what happened to a key at a revision.
 type Change struct {
 	Key string

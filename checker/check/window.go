@@ -117,7 +117,8 @@ func (w *Window) enter(ctx context.Context, p *history.Piece, guard func(func(co
 	for len(w.ahead) > 0 && (w.Last || w.ahead[0].over < p.Until) {
 		next := w.ahead[0]
 		w.Due, w.Heard, w.Until = append(w.Due, next.Ops...), append(w.Heard, next.Responses...), next.Until
-		w.News.add(next.news)
+		w.News.Changes = append(w.News.Changes, next.news.Changes...)
+		w.News.Clashes = append(w.News.Clashes, next.news.Clashes...)
 		w.Past.passed(&next)
 		w.ahead = slices.Delete(w.ahead, 0, 1)
 	}

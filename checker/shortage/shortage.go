@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/history"
@@ -46,7 +45,7 @@ func Behind(h *history.History, node history.NodeID, c *crash.Crash) string {
 	case r == nil || slices.ContainsFunc(h.Faults, byFault):
 		return ""
 	}
-	return r.lackedBy(h, node, c.From)
+	return fmt.Sprintf("the machine had no %s left for %s at %s", r.name, node, h.When(c.From))
 }
 
 // OfClient says what the machine lacked, if that is the reason for one of the ClientFaults; otherwise it returns "".
@@ -73,8 +72,4 @@ func missing(text string) *resource {
 		}
 	}
 	return nil
-}
-
-func (r *resource) lackedBy(h *history.History, node history.NodeID, at time.Duration) string {
-	return fmt.Sprintf("the machine had no %s left for %s at %s", r.name, node, h.When(at))
 }

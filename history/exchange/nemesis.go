@@ -45,7 +45,7 @@ func (in *importer) nemesis(e event, now time.Duration) {
 	if place := fs.ended(e.f, second); place >= 0 {
 		if f := &fs.list[place]; second {
 			f.End = now
-			fs.close(place)
+			fs.open = slices.DeleteFunc(fs.open, func(open int) bool { return open == place })
 		} else {
 			f.Heal, fs.last = now, e.f
 		}
@@ -90,10 +90,6 @@ func (fs *faults) ended(f string, second bool) int {
 		}
 	}
 	return -1
-}
-
-func (fs *faults) close(place int) {
-	fs.open = slices.DeleteFunc(fs.open, func(open int) bool { return open == place })
 }
 
 // broken are the faults; those that nothing ended lasted to the end of the history.
