@@ -72,6 +72,15 @@ func (c *course) giveUp(name string, then func(history.Op) history.Request) hist
 	return history.Request{Kind: history.KeepAlive, Lease: c.lease}
 }
 
+// poll makes the worker an observer, which only sends the same read again and again, each time after a pause of d on average.
+func (c *course) poll(d time.Duration, read history.Request) {
+	send := func(history.Op) history.Request {
+		c.poll(d, read)
+		return read
+	}
+	c.state = func(history.Op) history.Request { return c.pause(d, send) }
+}
+
 // pause waits for d on average, between 0 and 2d.
 func (c *course) pause(d time.Duration, then func(history.Op) history.Request) history.Request {
 	return c.wait(time.Duration(c.rng.Int64N(int64(2*d)+1)), then)

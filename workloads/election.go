@@ -29,7 +29,7 @@ var Election = Workload{
 		g := &candidate{course: newCourse(p, worker, rng), mix: p.chooser(), name: fmt.Sprintf("election/%d", group(worker, 4))}
 		g.state = g.start
 		if worker%4 == 3 {
-			g.state = g.observe
+			g.poll(g.Hold, history.Request{Kind: history.Leader, Key: g.name})
 		}
 		return g.next
 	},
@@ -100,10 +100,3 @@ func (g *candidate) awaitNext(history.Op) history.Request {
 }
 
 func (g *candidate) resigned(history.Op) history.Request { return g.end(g.start) }
-
-func (g *candidate) observe(history.Op) history.Request {
-	return g.pause(g.Hold, func(history.Op) history.Request {
-		g.state = g.observe
-		return history.Request{Kind: history.Leader, Key: g.name}
-	})
-}

@@ -25,8 +25,7 @@ var Lease = Workload{
 		t := newOwner(p, worker, rng)
 		t.place = fmt.Sprintf("lease/%d", worker)
 		if worker%3 == 2 {
-			t.place = "lease/"
-			t.state = t.observe
+			t.poll(lookupPause, p.withConsistency(prefix("lease/")))
 		}
 		return t.next
 	},
@@ -51,8 +50,7 @@ var Discovery = Workload{
 		service := fmt.Sprintf("svc/s%d/", worker/3%p.Keys)
 		t.place, t.renews = fmt.Sprintf("%si%d", service, worker), true
 		if worker%3 == 2 {
-			t.place = service
-			t.state = t.observe
+			t.poll(lookupPause, p.withConsistency(prefix(service)))
 		}
 		return t.next
 	},
@@ -63,6 +61,9 @@ var Discovery = Workload{
 		return all
 	},
 }
+
+// lookupPause is the average time between two reads of a worker that only lists the owners' keys.
+const lookupPause = 50 * time.Millisecond
 
 // watching returns a watch of a prefix.
 func watching(name string) history.Watch {
@@ -167,11 +168,3 @@ func (t *owner) awaitEnd(history.Op) history.Request {
 
 // see reads the owner's key.
 func (t *owner) see() history.Request { return t.withConsistency(get(t.key)) }
-
-// observe reads all keys with the prefix, again and again.
-func (t *owner) observe(history.Op) history.Request {
-	return t.pause(50*time.Millisecond, func(history.Op) history.Request {
-		t.state = t.observe
-		return t.withConsistency(prefix(t.place))
-	})
-}

@@ -153,7 +153,7 @@ func newLockedSet(p Params, worker int, rng *rand.Rand, name string) *lockedSet 
 	g.list = fmt.Sprintf("%s%d/list", name, group(worker, 4))
 	g.inside = g.enter
 	if worker%4 == 3 {
-		g.state = g.onlyRead
+		g.poll(g.Hold/4, g.withConsistency(get(g.list)))
 	}
 	return g
 }
@@ -206,11 +206,4 @@ func (g *lockedSet) write(history.Op) history.Request {
 		Then: []history.Request{req},
 		Else: []history.Request{get(g.key), get(g.list)},
 	}
-}
-
-func (g *lockedSet) onlyRead(history.Op) history.Request {
-	return g.pause(g.Hold/4, func(history.Op) history.Request {
-		g.state = g.onlyRead
-		return g.withConsistency(get(g.list))
-	})
 }
