@@ -1,7 +1,6 @@
 package workloads
 
 import (
-	"maps"
 	"math/rand/v2"
 	"slices"
 
@@ -32,7 +31,7 @@ func combine(name, doc string, open, closed []Workload) Workload {
 			shared := map[string]any{}
 			for _, w := range all {
 				if w.Share != nil {
-					shared[w.Name] = w.Share(w.within(p, p.Workers))
+					shared[w.Name] = w.Share(w.within(p))
 				}
 			}
 			return shared
@@ -43,12 +42,12 @@ func combine(name, doc string, open, closed []Workload) Workload {
 				return newMixture(p, worker, enabled(p.Mix, open), shared.(map[string]any), rng)
 			}
 			w, place := assign(on, worker/2, p.Workers/2)
-			return w.New(w.within(p, p.Workers), place, shared.(map[string]any)[w.Name], rng)
+			return w.New(w.within(p), place, shared.(map[string]any)[w.Name], rng)
 		},
 		Watches: func(p Params, node history.NodeID, rng *rand.Rand) (watches []history.Watch) {
 			for _, w := range enabled(p.Mix, all) {
 				if w.Watches != nil {
-					watches = append(watches, w.Watches(w.within(p, p.Workers), node, rng)...)
+					watches = append(watches, w.Watches(w.within(p), node, rng)...)
 				}
 			}
 			return watches
@@ -69,9 +68,9 @@ func enabled(mix map[string]int, all []Workload) []Workload {
 
 // within returns the settings of a workload that is part of a mixture. Values stay unique although a worker has several
 // generators, because the run's name is extended.
-func (w Workload) within(p Params, workers int) Params {
+func (w Workload) within(p Params) Params {
 	return w.Defaults(Params{
-		Run: p.Run + "-" + w.Name, Workers: workers, Nodes: p.Nodes, Serializable: p.Serializable,
+		Run: p.Run + "-" + w.Name, Workers: p.Workers, Nodes: p.Nodes, Serializable: p.Serializable,
 		KeySize: p.KeySize, ValSize: p.ValSize, TTL: p.TTL, Compressible: p.Compressible,
 	})
 }
@@ -87,18 +86,14 @@ type mixture struct {
 
 func newMixture(p Params, worker int, parts []Workload, shared map[string]any, rng *rand.Rand) Generator {
 	g := &mixture{rng: rng, parts: map[string]Generator{}, asked: map[string]history.Op{}}
-	mix := maps.Clone(p.Mix)
-	maps.DeleteFunc(mix, func(name string, _ int) bool { return !contains(parts, name) })
-	g.mix = choose(mix)
+	mix := map[string]int{}
 	for _, w := range parts {
+		mix[w.Name] = p.Mix[w.Name]
 		own := rand.New(rand.NewPCG(rng.Uint64(), rng.Uint64()))
-		g.parts[w.Name] = w.New(w.within(p, p.Workers), worker, shared[w.Name], own)
+		g.parts[w.Name] = w.New(w.within(p), worker, shared[w.Name], own)
 	}
+	g.mix = choose(mix)
 	return g.next
-}
-
-func contains(all []Workload, name string) bool {
-	return slices.ContainsFunc(all, func(w Workload) bool { return w.Name == name })
 }
 
 func (g *mixture) next(last history.Op) (history.Request, bool) {
