@@ -79,14 +79,14 @@ func (g *apiServer) next(last history.Op) (history.Request, bool) {
 	switch kind {
 	case "create":
 		g.cache[key] = history.KV{} // requires that there is no such object
-		return g.guarded(key, put(key, g.values.next())), true
+		return g.cache.guarded(key, put(key, g.values.next())), true
 	case "update":
 		if g.cache[key].Mod > 0 {
-			return g.guarded(key, put(key, g.values.next())), true
+			return g.cache.guarded(key, put(key, g.values.next())), true
 		}
 	case "delete":
 		if g.cache[key].Mod > 0 {
-			return g.guarded(key, history.Request{Kind: history.Delete, Key: key}), true
+			return g.cache.guarded(key, history.Request{Kind: history.Delete, Key: key}), true
 		}
 	case "list":
 		list := prefix(pods)
@@ -102,11 +102,6 @@ func (g *apiServer) next(last history.Op) (history.Request, bool) {
 	return g.withConsistency(get(key)), true
 }
 
-// guarded returns a transaction that writes only if the object is as this worker last saw it, and reads it otherwise.
-func (g *apiServer) guarded(key string, write history.Request) history.Request {
-	return history.Request{Kind: history.Txn, If: []history.Compare{g.cache.guard(key)}, Then: []history.Request{write}, Else: []history.Request{get(key)}}
-}
-
 // event creates an event that expires.
 func (g *apiServer) event() history.Request {
 	if g.lease == 0 || g.events == eventsPerLease {
@@ -116,7 +111,7 @@ func (g *apiServer) event() history.Request {
 	g.events++
 	g.number++
 	key := numbered(events, g.number*MaxWorkers+g.values.worker, 8)
-	return g.guarded(key, putLeased(key, g.values.next(), g.lease))
+	return g.cache.guarded(key, putLeased(key, g.values.next(), g.lease))
 }
 
 // learn remembers the objects in the last answer, and prepares the next page of a list.

@@ -72,12 +72,7 @@ func (g *set) next(last history.Op) (history.Request, bool) {
 	case "add":
 		key := g.list()
 		g.added.Add(1)
-		return history.Request{
-			Kind: history.Txn,
-			If:   []history.Compare{g.seen.guard(key)},
-			Then: []history.Request{put(key, g.seen.appended(key, g.numbers.number()))},
-			Else: []history.Request{get(key)},
-		}, true
+		return g.seen.guarded(key, put(key, g.seen.appended(key, g.numbers.number()))), true
 	case "add-element":
 		n := int(g.elements.Add(1))
 		return put(numbered("set/e/", n, setDigits), strconv.Itoa(n)), true

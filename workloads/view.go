@@ -75,6 +75,11 @@ func (v view) guard(key string) history.Compare {
 	return history.Compare{Key: key, Target: "mod", Op: "=", Number: v[key].Mod}
 }
 
+// guarded returns a transaction that writes only if the key is as this worker last saw it, and reads it otherwise.
+func (v view) guarded(key string, write history.Request) history.Request {
+	return history.Request{Kind: history.Txn, If: []history.Compare{v.guard(key)}, Then: []history.Request{write}, Else: []history.Request{get(key)}}
+}
+
 // appended returns the list that this worker last saw in a key, with one more element.
 func (v view) appended(key, element string) string {
 	if list := v[key].Value; list != "" {
