@@ -37,6 +37,7 @@ func RunForming(ctx context.Context, c *cluster.Cluster, s Schedule, deps Deps) 
 			continue
 		}
 		r := &run{c: c, Deps: deps, tempo: history.Tempo(c.ElectionTimeout), acting: acting, probing: newTurn(), changes: changed}
+		r.health = &health{now: r.Now}
 		r.Record = func(f history.Fault) {
 			f.Step, f.Evidence = planned.String(), append([]string{"while the cluster formed"}, f.Evidence...)
 			record(f)

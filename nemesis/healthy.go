@@ -25,9 +25,6 @@ func (s Step) disturbs() bool {
 
 // disturb marks the cluster as unhealthy until end is called.
 func (h *health) disturb() (end func()) {
-	if h == nil {
-		return func() {}
-	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.active++

@@ -226,9 +226,7 @@ func (r *run) step(ctx context.Context, id int, planned Step, seed uint64, heale
 		hit.course, f.Effects = newCourse(r.Script, r.c, r.Ask, hit), r.Script.effects()
 	}
 	hit.Effects, hit.notes = f.Effects, &notes{}
-	if r.health != nil {
-		hit.healthy = r.healthyFor
-	}
+	hit.healthy = r.healthyFor
 	if r.Ask != nil {
 		hit.serves = r.serves
 	}
