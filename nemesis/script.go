@@ -121,9 +121,6 @@ func parseInstruction(words []string) (in instruction, err error) {
 			return in, errors.New("expected hold FROM>TO, release FROM>TO, or release FROM>TO through MESSAGE")
 		}
 		in.on, err = parsePattern(args[2], args[3:])
-		if err == nil {
-			in.on.from, in.on.to = "*", "*"
-		}
 	case (in.verb == wait || in.verb == answer) && len(args) == 1:
 		if in.time, err = time.ParseDuration(args[0]); err != nil || in.time <= 0 {
 			return in, fmt.Errorf("%q is not a duration, such as 20ms", args[0])
@@ -147,7 +144,7 @@ func parseLink(text string) (link [2]string, err error) {
 }
 
 func parsePattern(types string, conditions []string) (*pattern, error) {
-	p := &pattern{types: strings.Split(types, "|")}
+	p := &pattern{types: strings.Split(types, "|"), from: "*", to: "*"}
 	for _, t := range p.types {
 		if !slices.Contains(messageTypes, t) {
 			return nil, fmt.Errorf("unknown message %q; allowed: %s", t, strings.Join(messageTypes, ", "))
