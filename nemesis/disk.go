@@ -102,8 +102,8 @@ var brokenDisk = Fault{
 					return err
 				}
 			}
-			refused := func(n history.NodeID) bool { return c.Disks.Events(n).Refused > 0 }
-			err := errors.Join(mendDisks(c, hit.Nodes), awaitEnds(ctx, c, hit, refused))
+			err := mendDisks(c, hit.Nodes)
+			awaitEnds(ctx, c, hit, func(n history.NodeID) bool { return c.Disks.Events(n).Refused > 0 })
 			var survivors []history.NodeID
 			if !kind.restart { // also those without errors now, because a later fault on the same disk resets their count
 				survivors = running(c, hit.Nodes)
@@ -151,12 +151,11 @@ var brokenDisk = Fault{
 const lateEnd = 2 * time.Second
 
 // awaitEnds waits for processes that may be about to end, because one that ended after the fault wouldn't be started again.
-func awaitEnds(ctx context.Context, c *cluster.Cluster, hit Hit, may func(history.NodeID) bool) error {
+func awaitEnds(ctx context.Context, c *cluster.Cluster, hit Hit, may func(history.NodeID) bool) {
 	ctx, cancel := context.WithTimeout(ctx, lateEnd)
 	defer cancel()
-	return parallel.Try(hit.Nodes, func(n history.NodeID) error {
+	parallel.Do(hit.Nodes, func(_ int, n history.NodeID) {
 		_ = sleep.Until(ctx, askEvery, func() bool { return !may(n) || c.Process.State(n) != "running" }) // it may go on
-		return nil
 	})
 }
 

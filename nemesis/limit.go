@@ -42,8 +42,8 @@ var limit = Fault{
 	Inject: func(_ context.Context, c *cluster.Cluster, hit Hit) (Heal, error) {
 		heal := func(ctx context.Context) error {
 			lifted := parallel.Try(hit.Nodes, func(n history.NodeID) error { return doing("lift the limits of", n, c.Limits.Lift(n)) })
-			ended := awaitEnds(ctx, c, hit, func(n history.NodeID) bool { return !c.Status(ctx, n).Up })
-			return errors.Join(lifted, ended, restarting(c, hit)(ctx))
+			awaitEnds(ctx, c, hit, func(n history.NodeID) bool { return !c.Status(ctx, n).Up })
+			return errors.Join(lifted, restarting(c, hit)(ctx))
 		}
 		return heal, parallel.Try(hit.Nodes, func(n history.NodeID) error {
 			return doing("limit", n, c.Limits.Limit(n, cluster.Resource(hit.Shape)))

@@ -116,7 +116,7 @@ func (s *sweep) strike(ctx context.Context, caught *levers.Caught) (string, erro
 	caught.Fail()
 	living, cancel := context.WithTimeout(ctx, crashAlive>>s.rng.IntN(5)) // some damage takes time, and some is soon overwritten
 	defer cancel()
-	_ = awaitEnds(living, s.c, Hit{Nodes: []history.NodeID{s.node}}, func(history.NodeID) bool { return true }) // it only waits
+	awaitEnds(living, s.c, Hit{Nodes: []history.NodeID{s.node}}, func(history.NodeID) bool { return true })
 	how, err := s.crash(ctx)
 	return fmt.Sprintf("an error in %q and %s", caught.What, how), err
 }
