@@ -103,13 +103,11 @@ func (p *planner) cutLinks() {
 	}
 	length := p.between(.5, 4)
 	calm := length * p.calm(1.5, 8)
-	for _, pair := range p.pairs() {
-		p.repeat(calm, func(at float64) float64 {
-			lasts := length * p.between(.5, 2)
-			p.add(at, lasts, nemesis.Step{Fault: "partition", Target: pair, Shape: oneOf(p, "link", "link", "one-way-link")})
-			return lasts
-		})
-	}
+	p.repeatOn(p.pairs(), calm, func(pair nemesis.Target, at float64) float64 {
+		lasts := length * p.between(.5, 2)
+		p.add(at, lasts, nemesis.Step{Fault: "partition", Target: pair, Shape: oneOf(p, "link", "link", "one-way-link")})
+		return lasts
+	})
 }
 
 // delayEverything slows all links for the whole storm. Messages on different connections then overtake each other.
@@ -120,24 +118,20 @@ func (p *planner) delayEverything() {
 // delayLinks has the links of each member become slow by themselves.
 func (p *planner) delayLinks() {
 	calm := p.between(3, 12)
-	for _, member := range p.members() {
-		p.repeat(calm, func(at float64) float64 {
-			lasts := p.between(1, 4)
-			p.add(at, lasts, nemesis.Step{Fault: "delay", Target: member, Shape: p.upTo(p.between(.1, 1))})
-			return lasts
-		})
-	}
+	p.repeatOn(p.members(), calm, func(member nemesis.Target, at float64) float64 {
+		lasts := p.between(1, 4)
+		p.add(at, lasts, nemesis.Step{Fault: "delay", Target: member, Shape: p.upTo(p.between(.1, 1))})
+		return lasts
+	})
 }
 
 // holdConnections keeps single requests and replies back, for up to several elections.
 func (p *planner) holdConnections() {
 	calm := p.calm(.5, 4) * float64(p.Nodes-1)
-	for _, pair := range p.pairs() {
-		p.repeat(calm/2, func(at float64) float64 {
-			p.add(at, p.between(.2, 8), nemesis.Step{Fault: "hold-connection", Target: pair, Shape: oneOf(p, "out", "in")})
-			return 0
-		})
-	}
+	p.repeatOn(p.pairs(), calm/2, func(pair nemesis.Target, at float64) float64 {
+		p.add(at, p.between(.2, 8), nemesis.Step{Fault: "hold-connection", Target: pair, Shape: oneOf(p, "out", "in")})
+		return 0
+	})
 }
 
 // resetConnections closes connections, which loses what waits in them.
@@ -151,13 +145,11 @@ func (p *planner) resetConnections() {
 // stopMembers has each process fail by itself. Most come back at once.
 func (p *planner) stopMembers() {
 	ways, calm := p.some(kill, pause, powerLoss, tornWrite), p.between(1, 5)*float64(p.Nodes)
-	for _, member := range p.members() {
-		p.repeat(calm, func(at float64) float64 {
-			lasts := p.between(.01, 2)
-			p.addOneOf(ways, at, lasts, member, "")
-			return lasts
-		})
-	}
+	p.repeatOn(p.members(), calm, func(member nemesis.Target, at float64) float64 {
+		lasts := p.between(.01, 2)
+		p.addOneOf(ways, at, lasts, member, "")
+		return lasts
+	})
 }
 
 // upsetElections restarts members right after their votes, in time for the same election, or keeps the replies from a candidate until it
@@ -194,25 +186,21 @@ func (p *planner) cutReignsShort() {
 // crashAfterSaving restarts members right after they have saved something and sent a message.
 func (p *planner) crashAfterSaving() {
 	ways, calm := p.some(kill, powerLoss), p.between(.5, 3)*float64(p.Nodes)
-	for _, member := range p.members() {
-		p.repeat(calm, func(at float64) float64 {
-			p.addOneOf(ways, at, 0, member, p.ifDisks(nemesis.OnSaved))
-			return .3
-		})
-	}
+	p.repeatOn(p.members(), calm, func(member nemesis.Target, at float64) float64 {
+		p.addOneOf(ways, at, 0, member, p.ifDisks(nemesis.OnSaved))
+		return .3
+	})
 }
 
 // crashInSnapshots interrupts members soon after they have created or renamed a file, which most stores only do for snapshots.
 func (p *planner) crashInSnapshots() {
 	ways, calm := p.some(kill, powerLoss, tornWrite), p.between(4, 16)
-	for _, member := range p.members() {
-		p.repeat(calm, func(at float64) float64 {
-			if p.hasDisks() {
-				p.addOneOf(ways, at, p.between(.01, .5), member, nemesis.CallEvent(nemesis.AtNaming+"*", p.IntN(10)))
-			}
-			return 3
-		})
-	}
+	p.repeatOn(p.members(), calm, func(member nemesis.Target, at float64) float64 {
+		if p.hasDisks() {
+			p.addOneOf(ways, at, p.between(.01, .5), member, nemesis.CallEvent(nemesis.AtNaming+"*", p.IntN(10)))
+		}
+		return 3
+	})
 }
 
 // slowSyncs has each disk become slow by itself, or keeps a majority of them slow. A write is then on one disk long before it is
@@ -227,13 +215,11 @@ func (p *planner) slowSyncs() {
 		return
 	}
 	calm := p.calm(.2, 10)
-	for _, member := range p.members() {
-		p.repeat(calm, func(at float64) float64 {
-			lasts := p.between(2, 8)
-			p.add(at, lasts, nemesis.Step{Fault: "disk", Target: member, Shape: "slow=" + p.upTo(p.between(.03, .5))})
-			return lasts
-		})
-	}
+	p.repeatOn(p.members(), calm, func(member nemesis.Target, at float64) float64 {
+		lasts := p.between(2, 8)
+		p.add(at, lasts, nemesis.Step{Fault: "disk", Target: member, Shape: "slow=" + p.upTo(p.between(.03, .5))})
+		return lasts
+	})
 }
 
 // crashTogether takes most members down at once, so that none can make up for what the others have lost.

@@ -115,6 +115,13 @@ func (p *planner) repeat(mean float64, fail func(at float64) float64) {
 	}
 }
 
+// repeatOn is like repeat, but each of the targets fails independently of the others.
+func (p *planner) repeatOn(targets []nemesis.Target, mean float64, fail func(target nemesis.Target, at float64) float64) {
+	for _, target := range targets {
+		p.repeat(mean, func(at float64) float64 { return fail(target, at) })
+	}
+}
+
 func (p *planner) has(fault string) bool { return slices.Contains(p.Faults, fault) }
 
 // hasDisks reports whether the members have disks whose operations a step can wait for.
