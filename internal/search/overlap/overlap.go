@@ -2,6 +2,7 @@
 package overlap
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -60,19 +61,16 @@ func In(h *history.History, activities []Span) []string {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Span) int { return int(a.From - b.From) })
-	var met []string
+	met := map[string]bool{}
 	var going []Span
 	for _, s := range all {
 		going = slices.DeleteFunc(going, func(other Span) bool { return other.To < s.From })
 		for _, other := range going {
-			if other.Node != s.Node || other.Name == s.Name {
-				continue
-			}
-			if at, has := slices.BinarySearch(met, Pair(s.Name, other.Name)); !has {
-				met = slices.Insert(met, at, Pair(s.Name, other.Name))
+			if other.Node == s.Node && other.Name != s.Name {
+				met[Pair(s.Name, other.Name)] = true
 			}
 		}
 		going = append(going, s)
 	}
-	return met
+	return slices.Sorted(maps.Keys(met))
 }
