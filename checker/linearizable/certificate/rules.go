@@ -167,13 +167,7 @@ func (r *Rules) Judged(op *history.Op) bool {
 }
 
 // OnKeys reports whether requests of the kind read or write keys, and do nothing else.
-func OnKeys(kind history.Kind) bool {
-	switch kind {
-	case history.Get, history.Put, history.Append, history.Delete, history.CAS, history.Range, history.Txn:
-		return true
-	}
-	return false
-}
+func OnKeys(kind history.Kind) bool { return kind.OnKeys() }
 
 // Named calls do for every single key that a request names.
 func Named(req *history.Request, do func(key string)) {
