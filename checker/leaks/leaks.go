@@ -23,9 +23,7 @@ func Check(_ context.Context, h *history.History, lim verdict.Limits) verdict.Re
 		found.Variant, found.Log = describe(g), g.Stack
 		why := fmt.Sprintf("%s still had %d %s long after its last client had gone, and at most %d are expected; they accumulated during the load: %s",
 			g.Node, g.Counts[len(g.Counts)-1], found.Variant, g.Calm, strings.ReplaceAll(strings.Trim(fmt.Sprint(g.Counts), "[]"), " ", ", "))
-		if c := f.Fail(found, why, nil); len(g.Stack) > 0 {
-			c.Show(check.LinesTable("the stack of one of them", g.Stack))
-		}
+		f.Fail(found, why, nil).Show(check.LinesTable("the stack of one of them", g.Stack))
 	}
 	return f.Done(h.Meta.Inventoried, "nothing has kept growing on "+verdict.Count(h.Meta.Inventoried, "member"), "the run didn't look for leaks (checker.leaks), or its load ended too early")
 }
