@@ -61,10 +61,8 @@ func closeAll(c *cluster.Cluster, hit Hit) (closed int) {
 			closed += c.Connections.Reset(history.Clients, n)
 			continue
 		}
-		for _, other := range c.Nodes {
-			if other != n {
-				closed += c.Connections.Reset(n, other)
-			}
+		for _, other := range others(c.Nodes, []history.NodeID{n}) {
+			closed += c.Connections.Reset(n, other)
 		}
 	}
 	return closed

@@ -1,7 +1,6 @@
 package nemesis
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -216,12 +215,8 @@ func dropping(c *cluster.Cluster, links []link, mend Heal) Heal {
 // stuck is the Verify of cuts: all links are cut, and at least one holds bytes or has dropped a datagram. Otherwise, the cut had no
 // effect on the members.
 func stuck(network cluster.Network, links []link) (string, bool) {
-	type held struct {
-		link
-		bytes int64
-	}
-	var full []held
-	var dropped int64
+	var fullest link
+	var holding, most, dropped int64
 	for _, l := range links {
 		t := network.Traffic(l.from, l.to)
 		if !t.Cut {
@@ -229,17 +224,19 @@ func stuck(network cluster.Network, links []link) (string, bool) {
 		}
 		dropped += t.Dropped
 		if t.Held > 0 {
-			full = append(full, held{l, t.Held})
+			holding++
+		}
+		if t.Held > most {
+			fullest, most = l, t.Held
 		}
 	}
-	if len(full) == 0 && dropped > 0 {
+	if holding == 0 && dropped > 0 {
 		return fmt.Sprintf("%d links cut; datagrams dropped: %d", len(links), dropped), true
 	}
-	if len(full) == 0 {
+	if holding == 0 {
 		return fmt.Sprintf("%d links cut, no bytes buffered", len(links)), false
 	}
-	most := slices.MaxFunc(full, func(a, b held) int { return cmp.Compare(a.bytes, b.bytes) })
-	evidence := fmt.Sprintf("%d links cut, bytes buffered in %d of them; %s to %s holds %d", len(links), len(full), most.from, most.to, most.bytes)
+	evidence := fmt.Sprintf("%d links cut, bytes buffered in %d of them; %s to %s holds %d", len(links), holding, fullest.from, fullest.to, most)
 	if dropped > 0 {
 		evidence += fmt.Sprintf("; datagrams dropped: %d", dropped)
 	}
