@@ -222,14 +222,10 @@ func (s Step) check() error {
 		return fmt.Errorf("%s can only target one or two members, not %s", strings.TrimSpace(s.Fault+" "+s.Shape), s.Target)
 	}
 	if s.Target.proxied() && f.Needs(Links, Admin, Disks, Files) {
-		return fmt.Errorf("%s can't target %s, which has no %s; proxies support %s", s.Fault, s.Target, f.Levers[len(f.Levers)-1], strings.Join(ofProxies(), ", "))
+		supported := namesOf(func(f Fault) bool { return !f.Needs(Links, Admin, Disks, Files) })
+		return fmt.Errorf("%s can't target %s, which has no %s; proxies support %s", s.Fault, s.Target, f.Levers[len(f.Levers)-1], strings.Join(supported, ", "))
 	}
 	return nil
-}
-
-// ofProxies lists the faults that can hit proxies between clients and members.
-func ofProxies() []string {
-	return namesOf(func(f Fault) bool { return !f.Needs(Links, Admin, Disks, Files) })
 }
 
 // Does reports whether the step's fault has any of the effects.

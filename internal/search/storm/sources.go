@@ -186,8 +186,12 @@ func (p *planner) cutReignsShort() {
 // crashAfterSaving restarts members right after they have saved something and sent a message.
 func (p *planner) crashAfterSaving() {
 	ways, calm := p.some(kill, powerLoss), p.between(.5, 3)*float64(p.Nodes)
+	on := ""
+	if p.hasDisks() {
+		on = nemesis.OnSaved
+	}
 	p.repeatOn(p.members(), calm, func(member nemesis.Target, at float64) float64 {
-		p.addOneOf(ways, at, 0, member, p.ifDisks(nemesis.OnSaved))
+		p.addOneOf(ways, at, 0, member, on)
 		return .3
 	})
 }

@@ -129,14 +129,6 @@ func (p *planner) hasDisks() bool {
 	return slices.ContainsFunc(nemesis.All, func(f nemesis.Fault) bool { return f.Needs(nemesis.Disks) && p.has(f.Name) })
 }
 
-// ifDisks returns an event that needs such disks, or "" without them.
-func (p *planner) ifDisks(event string) string {
-	if !p.hasDisks() {
-		return ""
-	}
-	return event
-}
-
 // some returns a random part of those steps that the storm may use. It is only empty if it may use none.
 func (p *planner) some(steps ...nemesis.Step) []nemesis.Step {
 	steps = slices.DeleteFunc(steps, func(step nemesis.Step) bool { return !p.has(step.Fault) })
