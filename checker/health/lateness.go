@@ -20,9 +20,6 @@ func (l *lateness) add(m *history.Meta, op *history.Op) {
 	if m.Simulated || op.Stage != history.Load {
 		return
 	}
-	if l.free == nil {
-		l.free = map[history.Process]*time.Duration{}
-	}
 	free, known := l.free[op.Process]
 	if !known {
 		free = new(time.Duration)

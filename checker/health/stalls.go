@@ -33,6 +33,7 @@ func newStalls(h *history.History) *stalls {
 		return nil
 	}
 	s := &stalls{cluster: service{shortest: shortestStall(m)}, members: map[history.NodeID]*service{}}
+	s.lateness.free = map[history.Process]*time.Duration{}
 	if m.ElectionTimeout == 0 {
 		s.brief = &service{shortest: shortestStall(&history.Meta{ElectionTimeout: history.Tempo(0), Simulated: m.Simulated, Startup: m.Startup})}
 	}

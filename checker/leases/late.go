@@ -34,9 +34,6 @@ func (c *crowd) add(l *lease, p promise) {
 	if c.many {
 		return
 	}
-	if c.until == nil {
-		c.until = map[*lease]time.Duration{}
-	}
 	if c.until[l] = p.until; len(c.until) >= manyLeases {
 		maps.DeleteFunc(c.until, func(_ *lease, until time.Duration) bool { return until < p.op.Call })
 		c.many = len(c.until) >= manyLeases

@@ -99,7 +99,7 @@ type ending struct {
 
 func newTenancy(name string, w *check.Window, whole check.Follower, mine func(string) bool) *tenancy {
 	t := &tenancy{Findings: w.Findings(name), w: w, whole: whole, c: w.Chronicle(), mine: mine, leases: map[int64]*lease{}, gone: map[put]absence{},
-		deletable: newDeletable(), terms: termsOf(w.History)}
+		deletable: newDeletable(), terms: termsOf(w.History), crowd: crowd{until: map[*lease]time.Duration{}}}
 	t.History = t.c.History
 	return t
 }

@@ -56,10 +56,10 @@ func absent(store *target.Store, command string) bool {
 }
 
 // built has the programs that this process has built, so that all runs of a command use the same ones.
-var built struct {
+var built = struct {
 	sync.Mutex
 	paths map[string]bool
-}
+}{paths: map[string]bool{}}
 
 // buildPackage builds a Go package for this machine, and returns the path of the binary. The go command knows whether it is up to date.
 func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, error) {
@@ -82,9 +82,6 @@ func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, 
 	if said, err := cmd.CombinedOutput(); err != nil {
 		lines := strings.FieldsFunc(string(said), func(r rune) bool { return r == '\n' })
 		return "", &cluster.EnvironmentError{Doing: "build " + pkg, Err: cmp.Or(ctx.Err(), err), Tail: lines[max(0, len(lines)-10):]}
-	}
-	if built.paths == nil {
-		built.paths = map[string]bool{}
 	}
 	built.paths[path] = true
 	cache.Use(filepath.Dir(path))
