@@ -146,10 +146,7 @@ func (c *check) shorter(x *version) int32 {
 // of is what a transaction did.
 func (c *check) of(txn int32) []micro {
 	from := sort.Search(len(c.micros), func(i int) bool { return c.micros[i].txn >= txn })
-	to := from
-	for to < len(c.micros) && c.micros[to].txn == txn {
-		to++
-	}
+	to := sort.Search(len(c.micros), func(i int) bool { return c.micros[i].txn > txn })
 	return c.micros[from:to]
 }
 
