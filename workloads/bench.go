@@ -26,9 +26,7 @@ var (
 		Requests: requests{always: {history.Get}},
 		Settings: keySettings(consistencySetting),
 	}, func(g *benchmark) history.Request {
-		req := get(g.key())
-		req.Serializable = true
-		return req
+		return history.Request{Kind: history.Get, Key: g.key(), Serializable: true}
 	})
 
 	Puts = bench(Workload{

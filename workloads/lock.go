@@ -140,7 +140,6 @@ type lockedSet struct {
 	*locker
 	guarded bool
 	mix     chooser
-	fenced  bool
 	list    string
 	fence   history.Compare
 	seen    view
@@ -163,10 +162,10 @@ func (g *lockedSet) enter(last history.Op) history.Request {
 	if !g.guarded {
 		return g.read(last)
 	}
-	g.fenced = g.mix.pick(g.rng) != "exists"
-	g.keep = !g.fenced
+	fenced := g.mix.pick(g.rng) != "exists"
+	g.keep = !fenced
 	g.fence = history.Compare{Key: g.key, Target: "version", Op: ">"}
-	if !g.fenced {
+	if !fenced {
 		return g.read(last)
 	}
 	g.state = g.fencedOff
