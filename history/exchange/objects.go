@@ -48,8 +48,7 @@ func (t *translator) counter(op *operation, key string, asked, returned node) (h
 		}
 		sum, ok := numeral(returned.text).number()
 		if op.kind == "ok" && !ok {
-			t.unread(op, returned, "a whole number")
-			return leftOut()
+			return t.unread(op, returned, "a whole number")
 		} else if op.kind == "ok" {
 			first.see(op, number(sum))
 		}
@@ -111,8 +110,7 @@ func (t *translator) bank(op *operation, key string, asked, returned node) (hist
 		}
 		items, ok := balances(returned, t.of(key).accounts.values)
 		if !ok {
-			t.unread(op, returned, "a map of accounts to balances, or a list of balances")
-			return leftOut()
+			return t.unread(op, returned, "a map of accounts to balances, or a list of balances")
 		}
 		res.KVs = sortedPairs(items)
 		return req, res, true

@@ -22,11 +22,9 @@ func (t *translator) register(op *operation, key string, asked, returned node) (
 		switch {
 		case op.kind != "ok":
 		case len(asked.items) > 0 && asked.String() != returned.String():
-			t.unread(op, returned, "no value in its invocation, which has "+excerpt(asked)+"; if that names a key, put it in :key")
-			return leftOut()
+			return t.unread(op, returned, "no value in its invocation, which has "+excerpt(asked)+"; if that names a key, put it in :key")
 		case !t.readable(key, returned):
-			t.unread(op, returned, likeWrites)
-			return leftOut()
+			return t.unread(op, returned, likeWrites)
 		default:
 			res.KVs = t.saw(op, name, returned)
 		}

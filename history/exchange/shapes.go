@@ -3,6 +3,8 @@ package exchange
 import (
 	"fmt"
 	"slices"
+
+	"github.com/whitewater-kv/whitewater/history"
 )
 
 // shapes are the forms of the values that were given to a key. An answer of another form, such as a value with its version, isn't
@@ -84,10 +86,11 @@ const (
 )
 
 // unread notes that an answer has a form that isn't understood. It isn't judged, so the history can't pass.
-func (t *translator) unread(op *operation, answer node, expected string) {
+func (t *translator) unread(op *operation, answer node, expected string) (history.Request, history.Result, bool) {
 	if t.unreadable++; t.unreadable == 1 {
 		t.firstUnread = fmt.Sprintf("line %d: :%s returned %s; expected %s", t.in.line(op.answerAt), op.f, excerpt(answer), expected)
 	}
+	return leftOut()
 }
 
 // excerpt is the beginning of a value, for a message.

@@ -196,8 +196,7 @@ func (t *translator) list(op *operation, key string, asked, returned node) (hist
 		return history.Request{Kind: history.Append, Key: name, Value: element(asked)}, res, true
 	case slices.Contains(reads, op.f):
 		if op.kind == "ok" && !t.listable(key, returned) {
-			t.unread(op, returned, likeElements)
-			return leftOut()
+			return t.unread(op, returned, likeElements)
 		}
 		if text := listed(returned); op.kind == "ok" && text != "" {
 			res.KVs = []history.KV{{Key: name, Value: text}}
@@ -234,8 +233,7 @@ func (t *translator) set(op *operation, key string, asked, returned node) (histo
 	case slices.Contains(reads, op.f):
 		if op.kind == "ok" {
 			if !t.of(key).wrote.holds(returned) {
-				t.unread(op, returned, likeElements)
-				return leftOut()
+				return t.unread(op, returned, likeElements)
 			}
 			for _, item := range returned.items {
 				res.KVs = append(res.KVs, history.KV{Key: start + item.String(), Value: item.String()})
@@ -272,8 +270,7 @@ func (t *translator) ranged(op *operation) (history.Request, history.Result, boo
 	if op.kind == "ok" {
 		items, ok := entries(op.returned)
 		if !ok && !op.returned.isNil() {
-			t.unread(op, op.returned, "a map of keys to values")
-			return leftOut()
+			return t.unread(op, op.returned, "a map of keys to values")
 		}
 		res.KVs = sortedPairs(items)
 		res.Count = int64(len(res.KVs))
