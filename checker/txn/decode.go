@@ -88,7 +88,7 @@ func read(ctx context.Context, s *history.Stream) (*check, error) {
 		for req := range model.Requests(&op.Request) {
 			appended = appended || req.Kind == history.Append && judged(req.Key)
 		}
-		c.surveyAll(place, op)
+		c.survey(place, op)
 		c.decode(place, op)
 	})
 	if err != nil || !appended && !slices.ContainsFunc(c.keys, func(k key) bool { return c.deleted.Has(k.name) }) {
@@ -103,7 +103,7 @@ func read(ctx context.Context, s *history.Stream) (*check, error) {
 		})
 	}
 	c = newCheck(s, component.ReadAppends(own))
-	return c, cmp.Or(err, each(ctx, s, c.surveyAll), each(ctx, s, c.decode))
+	return c, cmp.Or(err, each(ctx, s, c.survey), each(ctx, s, c.decode))
 }
 
 func newCheck(s *history.Stream, appends component.Appends) *check {
@@ -151,31 +151,27 @@ func (c *check) decode(place int, op *history.Op) {
 	}
 }
 
-func (c *check) surveyAll(_ int, op *history.Op) {
-	for req := range model.Requests(&op.Request) {
-		c.survey(req)
-	}
-}
-
 // survey finds keys that can't be judged.
-func (c *check) survey(req *history.Request) {
-	switch req.Kind {
-	case history.Delete:
-		if req.End != "" {
-			c.deleted.Ranges[[2]string{req.Key, req.End}] = true
-		} else if judged(req.Key) {
-			c.deleted.Single[req.Key] = true
-		}
-	case history.Append:
-		if !judged(req.Key) {
-			return
-		}
-		if _, left := c.appends.Of(req.Key, req.Value); !left.Known || !isList(req.Key) || !strings.HasSuffix(req.Value, " ") {
-			c.unclear[req.Key] = true
-		}
-	case history.Put, history.CAS:
-		if c.appends[req.Key] != nil {
-			c.unclear[req.Key] = true
+func (c *check) survey(_ int, op *history.Op) {
+	for req := range model.Requests(&op.Request) {
+		switch req.Kind {
+		case history.Delete:
+			if req.End != "" {
+				c.deleted.Ranges[[2]string{req.Key, req.End}] = true
+			} else if judged(req.Key) {
+				c.deleted.Single[req.Key] = true
+			}
+		case history.Append:
+			if !judged(req.Key) {
+				continue
+			}
+			if _, left := c.appends.Of(req.Key, req.Value); !left.Known || !isList(req.Key) || !strings.HasSuffix(req.Value, " ") {
+				c.unclear[req.Key] = true
+			}
+		case history.Put, history.CAS:
+			if c.appends[req.Key] != nil {
+				c.unclear[req.Key] = true
+			}
 		}
 	}
 }
