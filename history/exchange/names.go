@@ -83,7 +83,7 @@ func (t *translator) nameLocks() {
 
 // pairKeys makes [key nil] of the value of a read or a delete that is only a key, where all writes are [key value].
 func (t *translator) pairKeys() {
-	if !t.every(func(op *operation) bool { return slices.Contains(writes, op.f) }, func(op *operation) bool { return paired(op.f, op.asked) }) {
+	if !t.every(writes, (*operation).asksPair) {
 		return
 	}
 	for i := range t.ops {

@@ -90,9 +90,12 @@ func (f *facts) onlyRead() bool {
 
 // look gathers the facts of every key.
 func (t *translator) look() {
-	t.tuples = t.all(false)
-	t.grouped = t.all(true)
-	t.versioned = t.allWrites(func(value node) bool { return value.kind == 'l' && len(value.items) == 2 && value.items[0].isNil() })
+	t.tuples = t.every(aboutKeys, (*operation).asksPair)
+	t.grouped = t.every([]string{"txn"}, (*operation).asksPair)
+	t.versioned = t.every(writes, func(op *operation) bool {
+		_, value, _ := t.keyed(op)
+		return value.kind == 'l' && len(value.items) == 2 && value.items[0].isNil()
+	})
 	for i := range t.ops {
 		op := &t.ops[i]
 		if group, micros, ok := t.micros(op); ok {
@@ -186,28 +189,15 @@ func (t *translator) lookInside(group string, micros []node) {
 // aboutKeys are the functions whose value may be a key with a value: jepsen.independent.
 var aboutKeys = slices.Concat(reads, writes, counts, queues, []string{"cas", "delete", "append", "add", "acquire", "release"})
 
-// all reports whether the values of all invocations are keys with values, and of one at least: of transactions, or of
-// everything else.
-func (t *translator) all(transactions bool) bool {
-	return t.every(func(op *operation) bool {
-		return (op.f == "txn") == transactions && (transactions || slices.Contains(aboutKeys, op.f))
-	},
-		func(op *operation) bool { return paired(op.f, op.asked) })
-}
+// asksPair reports whether the value of the invocation is a key with a value.
+func (op *operation) asksPair() bool { return paired(op.f, op.asked) }
 
-func (t *translator) allWrites(is func(value node) bool) bool {
-	return t.every(func(op *operation) bool { return slices.Contains(writes, op.f) }, func(op *operation) bool {
-		_, asked, _ := t.keyed(op)
-		return is(asked)
-	})
-}
-
-// every reports whether is holds for all invocations that count, and for one at least.
-func (t *translator) every(counts, is func(op *operation) bool) bool {
+// every reports whether is holds for all invocations of the functions, and for one at least.
+func (t *translator) every(functions []string, is func(op *operation) bool) bool {
 	some := false
 	for i := range t.ops {
 		op := &t.ops[i]
-		if op.key.kind != 0 || !counts(op) || op.f != "txn" && isTransaction(op.asked) {
+		if op.key.kind != 0 || !slices.Contains(functions, op.f) || op.f != "txn" && isTransaction(op.asked) {
 			continue
 		}
 		if !is(op) {
