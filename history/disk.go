@@ -89,8 +89,7 @@ func diskLines(d *Disk, of func(word string, rest func(*text))) {
 
 func (s *scanner) diskLine(h *History) {
 	e := s.member(h)
-	e.Disk = &Disk{}
-	readOptions(s, e.Disk, diskFields)
+	e.Disk = new(withOptions(s, Disk{}, diskFields))
 }
 
 // disk is the disk that the line adds to.

@@ -124,8 +124,7 @@ func (s *scanner) snapshot(h *History) {
 
 func (s *scanner) wal(h *History) {
 	e := s.member(h)
-	e.WAL = &WAL{}
-	readOptions(s, e.WAL, walFields)
+	e.WAL = new(withOptions(s, WAL{}, walFields))
 }
 
 // log is the write-ahead log that the line adds to.

@@ -20,8 +20,7 @@ func writeSent(s *Sent, of func(kind string, rest func(*text))) {
 
 func (s *scanner) sent(h *History) {
 	e := s.member(h)
-	e.Sent = &Sent{}
-	readOptions(s, e.Sent, sentFields)
+	e.Sent = new(withOptions(s, Sent{}, sentFields))
 }
 
 // messages is what the line adds to: the messages of its member.
@@ -50,7 +49,6 @@ func (s *scanner) away(h *History) {
 }
 
 func (s *scanner) commit(h *History) {
-	sent, c := s.messages(h), Commit{At: s.moment()}
-	readOptions(s, &c, commitFields)
-	sent.Weakest = &c
+	sent := s.messages(h)
+	sent.Weakest = new(withOptions(s, Commit{At: s.moment()}, commitFields))
 }
