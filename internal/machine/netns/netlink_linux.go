@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"syscall"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sockets"
 )
 
 // netlink is a socket for requests to the kernel about one network. It isn't safe for concurrent use.
@@ -27,38 +29,11 @@ func (s *Space) openNetlink(kind string) (*netlink, error) {
 
 // ask sends a request, and returns the payloads of the replies. The kernel has queued those by the time that they are read.
 func (n *netlink) ask(kind, flags uint16, payload []byte) (replies [][]byte, err error) {
-	header := syscall.NlMsghdr{Len: uint32(syscall.NLMSG_HDRLEN + len(payload)), Type: kind, Flags: flags | syscall.NLM_F_REQUEST}
 	err = control(n.file, func(fd int) error {
-		if err := syscall.Sendto(fd, slices.Concat(encode(header), payload), 0, &syscall.SockaddrNetlink{}); err != nil {
-			return err
-		}
-		replies, err = n.receive(fd)
+		replies, err = sockets.AskKernel(fd, n.buffer, kind, flags, payload)
 		return err
 	})
 	return replies, err
-}
-
-func (n *netlink) receive(fd int) (replies [][]byte, err error) {
-	for {
-		size, err := syscall.Read(fd, n.buffer)
-		if err != nil {
-			return nil, err
-		}
-		messages, err := syscall.ParseNetlinkMessage(n.buffer[:size])
-		if err != nil {
-			return nil, err
-		}
-		for _, m := range messages {
-			if m.Header.Type != syscall.NLMSG_ERROR && m.Header.Type != syscall.NLMSG_DONE {
-				replies = append(replies, slices.Clone(m.Data))
-				continue
-			}
-			if code := int32(binary.NativeEndian.Uint32(m.Data)); code < 0 {
-				return nil, syscall.Errno(-code)
-			}
-			return replies, nil
-		}
-	}
 }
 
 // attribute encodes a netlink attribute, whose values may be further attributes.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"slices"
 	"syscall"
 )
 
@@ -37,54 +38,58 @@ func To(peer netip.Addr) (all []Connection, err error) {
 		return nil, os.NewSyscallError("socket", err)
 	}
 	defer syscall.Close(fd)
+	buffer := make([]byte, 64<<10)
 	for _, family := range []byte{syscall.AF_INET, syscall.AF_INET6} { // a server for both has the others' IPv4 addresses in IPv6 form
-		found, err := dump(fd, family, peer.Unmap())
+		request := make([]byte, requestBytes)
+		request[0], request[1], request[2] = family, syscall.IPPROTO_TCP, 1<<(tcpInfo-1)
+		binary.NativeEndian.PutUint32(request[4:], ^uint32(1<<timeWait)) // in all other states
+		replies, err := AskKernel(fd, buffer, byFamily, syscall.NLM_F_DUMP, request)
 		if err != nil {
 			return nil, fmt.Errorf("connections to %s: %w", peer, err)
 		}
-		all = append(all, found...)
+		for _, data := range replies {
+			if len(data) >= answerBytes && remote(data) == peer.Unmap() {
+				all = append(all, connection(data))
+			}
+		}
 	}
 	return all, nil
 }
 
-func dump(fd int, family byte, peer netip.Addr) (all []Connection, err error) {
-	request := make([]byte, syscall.SizeofNlMsghdr+requestBytes)
-	binary.NativeEndian.PutUint32(request, uint32(len(request)))
-	binary.NativeEndian.PutUint16(request[4:], byFamily)
-	binary.NativeEndian.PutUint16(request[6:], syscall.NLM_F_REQUEST|syscall.NLM_F_DUMP)
-	request[16], request[17], request[18] = family, syscall.IPPROTO_TCP, 1<<(tcpInfo-1)
-	binary.NativeEndian.PutUint32(request[20:], ^uint32(1<<timeWait)) // in all other states
-	if err := syscall.Sendto(fd, request, 0, &syscall.SockaddrNetlink{Family: syscall.AF_NETLINK}); err != nil {
-		return nil, os.NewSyscallError("sendto", err)
+// AskKernel sends a request on a netlink socket, and returns the payloads of the replies. The buffer must have room for the largest reply.
+func AskKernel(fd int, buffer []byte, kind, flags uint16, payload []byte) (replies [][]byte, err error) {
+	header := syscall.NlMsghdr{Len: uint32(syscall.NLMSG_HDRLEN + len(payload)), Type: kind, Flags: flags | syscall.NLM_F_REQUEST}
+	request, _ := binary.Append(nil, binary.NativeEndian, header) // it only fails for types of variable size
+	if err := syscall.Sendto(fd, append(request, payload...), 0, &syscall.SockaddrNetlink{}); err != nil {
+		return nil, err
 	}
-	part := make([]byte, 64<<10)
 	for {
-		n, _, err := syscall.Recvfrom(fd, part, 0)
+		size, err := syscall.Read(fd, buffer)
 		if err != nil {
-			return nil, os.NewSyscallError("recvfrom", err)
+			return nil, err
 		}
-		messages, err := syscall.ParseNetlinkMessage(part[:n])
+		messages, err := syscall.ParseNetlinkMessage(buffer[:size])
 		if err != nil {
 			return nil, err
 		}
 		for _, m := range messages {
-			switch {
-			case m.Header.Type == syscall.NLMSG_DONE:
-				return all, nil
-			case m.Header.Type == syscall.NLMSG_ERROR:
-				return nil, refusal(m.Data)
-			case len(m.Data) >= answerBytes && remote(m.Data) == peer:
-				all = append(all, connection(m.Data))
+			if m.Header.Type == syscall.NLMSG_ERROR || m.Header.Type == syscall.NLMSG_DONE {
+				return replies, refusal(m.Data)
 			}
+			replies = append(replies, slices.Clone(m.Data))
 		}
 	}
 }
 
+// refusal returns the error in the last reply to a request; nil = it was carried out.
 func refusal(data []byte) error {
 	if len(data) < 4 {
-		return errors.New("the kernel refused to list the sockets")
+		return errors.New("the kernel refused the request")
 	}
-	return syscall.Errno(-int32(binary.NativeEndian.Uint32(data)))
+	if code := int32(binary.NativeEndian.Uint32(data)); code < 0 {
+		return syscall.Errno(-code)
+	}
+	return nil
 }
 
 // remote returns the address of the other side.
