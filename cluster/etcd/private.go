@@ -1,11 +1,9 @@
 package etcd
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
 // etcd logs keys, for example those of slow requests. Members with the user's data therefore write to a log that isn't kept, and the one that
@@ -49,21 +48,8 @@ func (n *node) publishLog() error {
 		return err
 	}
 	defer private.Close()
-	file, err := os.Create(filepath.Join(n.Dir, logName))
-	if err != nil {
-		return err
-	}
-	lines, out := bufio.NewReader(private), bufio.NewWriter(file)
-	for err == nil {
-		var line string
-		if line, err = lines.ReadString('\n'); line != "" {
-			out.WriteString(censor(strings.TrimRight(line, "\r\n")) + "\n") // Flush returns any error
-		}
-	}
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return errors.Join(err, out.Flush(), file.Close())
+	censored := func(line string) string { return censor(strings.TrimRight(line, "\r\n")) + "\n" }
+	return procs.CopyLog(private, filepath.Join(n.Dir, logName), censored)
 }
 
 func censorAll(lines []string) (censored []string) {

@@ -1,12 +1,12 @@
 package members
 
 import (
-	"bufio"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
 // redacted returns lines of the member's log without their secrets.
@@ -21,7 +21,7 @@ func (m *Member) redacted(lines []string) []string {
 }
 
 // redactLog removes the secrets from the log of a member that has ended. If that fails, it removes the log.
-func (m *Member) redactLog() (err error) {
+func (m *Member) redactLog() error {
 	if m.Redact == nil {
 		return nil
 	}
@@ -37,18 +37,5 @@ func (m *Member) redactLog() (err error) {
 	if err := os.Remove(path); err != nil {
 		return err
 	}
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	in, out := bufio.NewReader(original), bufio.NewWriter(file)
-	for err == nil {
-		var line string
-		line, err = in.ReadString('\n')
-		_, _ = out.WriteString(m.Redact(line)) // Flush returns the error
-	}
-	if err == io.EOF {
-		err = nil
-	}
-	return errors.Join(err, out.Flush(), file.Close())
+	return procs.CopyLog(original, path, m.Redact)
 }

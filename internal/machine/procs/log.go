@@ -1,6 +1,7 @@
 package procs
 
 import (
+	"bufio"
 	"cmp"
 	"errors"
 	"io"
@@ -108,4 +109,24 @@ func Shortened(path string) bool {
 	found := make([]byte, len(gap))
 	_, err = file.ReadAt(found, KeptBytes)
 	return err == nil && string(found) == gap
+}
+
+// CopyLog creates a file with the lines of a log, each as change returns it. The lines include their ends.
+func CopyLog(log io.Reader, path string, change func(line string) string) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	in, out := bufio.NewReader(log), bufio.NewWriter(file)
+	for err == nil {
+		var line string
+		line, err = in.ReadString('\n')
+		if line != "" {
+			_, _ = out.WriteString(change(line)) // Flush returns the error
+		}
+	}
+	if err == io.EOF {
+		err = nil
+	}
+	return errors.Join(err, out.Flush(), file.Close())
 }
