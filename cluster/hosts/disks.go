@@ -58,7 +58,7 @@ func (hostDisk) Close() error { return nil }
 
 func (d hostDisk) use(p Power) (levers.DiskEvents, error) {
 	p.Member = d.member
-	return callBriefly[levers.DiskEvents](d.host, "UseDisk", p)
+	return callWithin[levers.DiskEvents](d.host, signalTimeout, "UseDisk", p)
 }
 
 // hurryEvery is how often a host is told that the power has failed elsewhere, until it has failed there, too.
@@ -71,7 +71,7 @@ func (d hostDisk) Darken(ctx context.Context, c levers.PowerCut, others <-chan s
 		case <-hurrying.Done():
 		}
 		for hurrying.Err() == nil {
-			_, _ = callBriefly[None](d.host, "Hurry", Power{Member: d.member})
+			_, _ = callWithin[None](d.host, signalTimeout, "Hurry", Power{Member: d.member})
 			_ = sleep.For(hurrying, hurryEvery)
 		}
 	})

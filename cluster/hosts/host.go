@@ -134,10 +134,7 @@ func (h *Host) beat() {
 	tick := time.NewTicker(beat)
 	defer tick.Stop()
 	for {
-		ctx, cancel := context.WithTimeout(context.Background(), silence)
-		_, err := call[time.Time](ctx, h, "Ping", None(false))
-		cancel()
-		if err != nil {
+		if _, err := callWithin[time.Time](h, silence, "Ping", None(false)); err != nil {
 			return
 		}
 		select {
@@ -227,9 +224,9 @@ func call[R, A any](ctx context.Context, h *Host, method string, args A) (result
 	return result, fmt.Errorf("%s: %w", h.Address, err)
 }
 
-// callBriefly calls a method of the agent that answers at once.
-func callBriefly[R, A any](h *Host, method string, args A) (R, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), signalTimeout)
+// callWithin calls a method of the agent, and gives up after some time.
+func callWithin[R, A any](h *Host, timeout time.Duration, method string, args A) (R, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	return call[R](ctx, h, method, args)
 }

@@ -1,7 +1,6 @@
 package hosts
 
 import (
-	"context"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
@@ -19,9 +18,7 @@ func (h *Host) Links() machine.Links { return hostLinks{h} }
 type hostLinks struct{ host *Host }
 
 func callLink[R any](h hostLinks, method string, l Link) (R, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), linkTimeout)
-	defer cancel()
-	return call[R](ctx, h.host, method, l)
+	return callWithin[R](h.host, linkTimeout, method, l)
 }
 
 func (h hostLinks) change(method string, l Link) error {

@@ -1,7 +1,6 @@
 package hosts
 
 import (
-	"context"
 	"net/netip"
 	"sync"
 	"time"
@@ -28,9 +27,7 @@ func (p *Packets) Disturbed(from, to history.NodeID) (sum int64) {
 	if pair[0] == nil || pair[1] == nil || pair[0] == pair[1] {
 		return 0
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), countTimeout)
-	defer cancel()
-	now, _ := call[[]sockets.Connection](ctx, pair[0], "Connections", pair[1].ip) // without an answer, the sum stays as it was
+	now, _ := callWithin[[]sockets.Connection](pair[0], countTimeout, "Connections", pair[1].ip) // without an answer, the sum stays as it was
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.seen == nil {

@@ -79,7 +79,7 @@ func (p *Partner) Ask(ctx context.Context, question []byte) ([]byte, error) {
 
 // Close ends the process. If the host is lost, its agent does so.
 func (p *Partner) Close() error {
-	_, err := callBriefly[Report](p.host, "Obey", Order{Process: p.number, Do: "kill", Within: signalTimeout})
+	_, err := callWithin[Report](p.host, signalTimeout, "Obey", Order{Process: p.number, Do: "kill", Within: signalTimeout})
 	if errors.Is(err, errLost) {
 		return nil
 	}

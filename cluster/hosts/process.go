@@ -58,7 +58,7 @@ func (p *process) order(ctx context.Context, o Order) (Report, error) {
 // ask gives an order that is carried out at once.
 func (p *process) ask(o Order) (Report, error) {
 	o.Process = p.number
-	return callBriefly[Report](p.host, "Obey", o)
+	return callWithin[Report](p.host, signalTimeout, "Obey", o)
 }
 
 func (p *process) signal(ctx context.Context, do string) error {
