@@ -57,16 +57,13 @@ func deleteRequest(r history.Request) *pb.DeleteRangeRequest {
 }
 
 // txnRequest also encodes a compare-and-swap: a comparison, a put, and a get of the current pair if it fails.
-func txnRequest(r history.Request) (*pb.TxnRequest, error) {
+func txnRequest(r history.Request) (_ *pb.TxnRequest, err error) {
 	if r.Kind == history.CAS {
 		r = history.Request{Kind: history.Txn, If: []history.Compare{{Key: r.Key, Target: "value", Op: "=", Value: r.Expect}},
 			Then: []history.Request{{Kind: history.Put, Key: r.Key, Value: r.Value}},
 			Else: []history.Request{{Kind: history.Get, Key: r.Key}}}
 	}
-	var (
-		t   = new(pb.TxnRequest)
-		err error
-	)
+	t := new(pb.TxnRequest)
 	for _, guard := range r.If {
 		compare, err := compareOf(guard)
 		if err != nil {

@@ -61,15 +61,7 @@ func Etcdctl(ctx context.Context, args []string, say func(string)) (string, erro
 		}
 		return path, nil
 	}
-	version, err := releases.Parse(strings.Join(args, " "))
-	if err != nil {
-		return "", err
-	}
-	cache, err := releases.User()
-	if err != nil {
-		return "", err
-	}
-	return cache.Provide(ctx, version, releases.Etcdctl, say)
+	return releases.Get(ctx, strings.Join(args, " "), releases.Etcdctl, say)
 }
 
 func (c *etcdctl) Close() error { return nil }

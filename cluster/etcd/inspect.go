@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/listable"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // inspect asks a member for something other than keys.
@@ -46,11 +47,8 @@ func (c *client) inspect(ctx context.Context, r history.Request) (history.Result
 		return history.Result{Keys: history.IDs(ids)}, response.GetHeader(), err
 	case "alarms":
 		response, err := pb.NewMaintenanceClient(c.conn).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET})
-		var alarms []string
-		for _, a := range response.GetAlarms() {
-			alarms = append(alarms, a.GetAlarm().String())
-		}
-		return history.Result{Keys: slices.Compact(slices.Sorted(slices.Values(alarms)))}, response.GetHeader(), err
+		alarms := distinct.Sorted(response.GetAlarms(), func(a *pb.AlarmMember) string { return a.GetAlarm().String() })
+		return history.Result{Keys: alarms}, response.GetHeader(), err
 	case "hash":
 		response, err := pb.NewMaintenanceClient(c.conn).HashKV(ctx, &pb.HashKVRequest{Revision: r.Revision})
 		return history.Result{Keys: history.HashKV{Hash: response.GetHash(), Compact: response.GetCompactRevision()}.Keys()}, response.GetHeader(), err

@@ -107,27 +107,21 @@ const proveEvery = 20 * time.Millisecond
 func (c *client) await(ctx context.Context) error {
 	renewed := false
 	for {
-		sent, err := c.proveFast(ctx)
+		header, sent, err := c.askIdentity(ctx)
+		if err == nil {
+			return c.expect.check(header)
+		}
 		if stale(err) && !renewed {
 			renewed = true
 			continue
 		}
-		if err == nil || sent || status.Code(err) != codes.Unavailable {
+		if sent || status.Code(err) != codes.Unavailable {
 			return err
 		}
 		if sleep.For(ctx, proveEvery) != nil {
 			return err
 		}
 	}
-}
-
-// proveFast checks the identity of the member on the fast path.
-func (c *client) proveFast(ctx context.Context) (sent bool, err error) {
-	header, sent, err := c.askIdentity(ctx)
-	if err != nil {
-		return sent, err
-	}
-	return true, c.expect.check(header)
 }
 
 // askIdentity asks a member for its own ID and that of its cluster, on the fast path.

@@ -11,31 +11,28 @@ import (
 const statusTimeout = time.Second
 
 // status bypasses the links, so it also works for members that are cut off from clients.
-func (s *system) status(ctx context.Context, id history.NodeID) history.Status {
+func (s *system) status(ctx context.Context, id history.NodeID) (report history.Status) {
+	defer func() { report.Node, report.At = id, s.spec.Since() }()
 	n, ok := s.nodes[id]
 	if !ok {
-		return history.Status{At: s.spec.Since(), Node: id}
+		return report
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	report := history.Status{Node: id}
 	if !s.foreign {
 		report.State = n.State()
 	}
 	if !s.foreign && report.State != "running" {
-		report.At = s.spec.Since()
 		return report
 	}
 	if s.reserved {
 		header, _, err := s.probes[id].askIdentity(ctx)
-		report.At = s.spec.Since()
 		if err == nil && s.expect(id).check(header) == nil {
 			report.Up, report.Member, report.Term, report.Revision = true, header.Member, header.Term, header.Revision
 		}
 		return report
 	}
 	response, err := maintenance(s.probes[id].conn).Status(ctx, "")
-	report.At = s.spec.Since()
 	if err != nil || s.expect(id).check(headerOf(response.Header)) != nil {
 		return report
 	}
