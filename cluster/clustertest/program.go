@@ -3,6 +3,7 @@ package clustertest
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -162,5 +163,6 @@ func Answer(request history.Request, result history.Result) string {
 		result.TTL = min(result.TTL, 1)
 	}
 	result.Header = history.Header{Revision: result.Header.Revision}
-	return asText(request, result)
+	_, text, _ := strings.Cut(history.Op{Node: "n1", Request: request, Result: result}.String(), "] ")
+	return text
 }

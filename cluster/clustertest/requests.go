@@ -107,15 +107,12 @@ func (r *rig) play() (got string, known bool) {
 		case result.Outcome == history.OK && result.Header.Member == 0 && request.Kind != history.Leader:
 			r.t.Errorf("%v: the answer does not say who gives it: %+v", request, result.Header)
 		}
-		if request.Kind == history.TimeToLive {
-			result.TTL = min(result.TTL, 1)
-		}
 		shift(&result, base)
 		if result.Outcome != history.OK || request.Kind == history.Leader && len(result.KVs) == 0 {
 			result.Header = history.Header{} // etcd gives an error, which has none
 		}
 		shiftRequest(&request, -base)
-		got += asText(request, result) + "\n"
+		got += Answer(request, result) + "\n"
 	}
 	return got, true
 }
@@ -123,12 +120,6 @@ func (r *rig) play() (got string, known bool) {
 // local reports whether a member may answer with a state that isn't the newest.
 func local(request history.Request) bool {
 	return request.Local() || request.Serializable || request.Kind == history.KeepAlive || request.Kind == history.TimeToLive
-}
-
-// asText returns the operation as text, without member and times.
-func asText(request history.Request, result history.Result) string {
-	_, text, _ := strings.Cut(history.Op{Node: "n1", Request: request, Result: result}.String(), "] ")
-	return text
 }
 
 // shiftRequest changes the revisions in a request.

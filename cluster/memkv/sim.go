@@ -125,9 +125,6 @@ func (s *sim) travel(ctx context.Context, from, to history.NodeID) error {
 
 // open reports whether a message can pass now.
 func (s *sim) open(from, to history.NodeID) bool {
-	if from == to {
-		return s.up(from)
-	}
 	return s.up(from) && s.up(to) && !s.link(from, to).cut
 }
 

@@ -107,7 +107,7 @@ func (s *sim) collect(w *stream) []history.WatchResponse {
 	response := history.WatchResponse{Header: s.header(w.node)}
 	for revision := w.next; revision <= upto; revision++ {
 		for _, e := range s.store.changes[revision] {
-			if !w.wants(e) && (s.bug.match == nil || !s.bug.match(s, w, e)) {
+			if !w.Wants(&e) && (s.bug.match == nil || !s.bug.match(s, w, e)) {
 				continue
 			}
 			// Like etcd, return no previous pair for a key that was deleted and created in the same revision.
@@ -124,10 +124,6 @@ func (s *sim) collect(w *stream) []history.WatchResponse {
 		all = s.bug.deliver(s, w, all)
 	}
 	return all
-}
-
-func (w *stream) wants(e history.Event) bool {
-	return history.InRange(e.KV.Key, w.Key, w.End) && !(w.NoPut && !e.Delete) && !(w.NoDelete && e.Delete)
 }
 
 func (s *sim) fragments(w *stream, response history.WatchResponse) (out []history.WatchResponse) {
