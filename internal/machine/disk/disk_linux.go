@@ -51,7 +51,8 @@ type Disk struct {
 func New(o Options) *Disk {
 	d := &Disk{Options: o, began: time.Now(), waiting: map[int]time.Time{},
 		changed: make(chan struct{}), dead: make(chan struct{}), dark: make(chan struct{})}
-	d.undo.init(o)
+	d.undo.folder, d.undo.files = o.Undo, map[uint64]*file{}
+	d.undo.OpenRenames, d.undo.SavedName = true, d.undo.discard
 	return d
 }
 

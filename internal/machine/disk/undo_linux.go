@@ -57,11 +57,6 @@ type rename struct {
 	folder   fs.FileMode // of the directory that was at to before; 0 = there was none
 }
 
-func (u *undo) init(o Options) {
-	u.folder, u.files = o.Undo, map[uint64]*file{}
-	u.OpenRenames, u.SavedName = true, u.discard
-}
-
 // fileOf returns the file with an inode. One that was changed without this disk counts as new.
 func (u *undo) fileOf(info *syscall.Stat_t) *file {
 	f := u.files[info.Ino]

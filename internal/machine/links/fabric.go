@@ -182,19 +182,17 @@ func (f *Fabric) plain(c *conn, to target) {
 }
 
 // Cut holds all traffic from one node to another.
-func (f *Fabric) Cut(from, to history.NodeID) error { return f.pass(from, to, 0) }
+func (f *Fabric) Cut(from, to history.NodeID) error { return f.Hold(from, to, 0) }
 
 // Mend ends a cut and delivers what was held, in order.
-func (f *Fabric) Mend(from, to history.NodeID) error { return f.pass(from, to, everything) }
+func (f *Fabric) Mend(from, to history.NodeID) error { return f.Hold(from, to, everything) }
 
 // Hold delivers what arrived up to a chunk, and holds all that arrived later. Watch tells the chunks of messages.
-func (f *Fabric) Hold(from, to history.NodeID, after int64) error { return f.pass(from, to, after) }
-
-func (f *Fabric) pass(from, to history.NodeID, limit int64) error {
+func (f *Fabric) Hold(from, to history.NodeID, after int64) error {
 	if err := distinct(from, to); err != nil {
 		return err
 	}
-	f.edge(from, to).pass(limit)
+	f.edge(from, to).pass(after)
 	return nil
 }
 

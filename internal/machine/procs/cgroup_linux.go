@@ -9,6 +9,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -94,12 +95,7 @@ func (c *control) remove() (err error) {
 // waits returns how often the process had to wait for processor time.
 func (c *control) waits() (times uint64, err error) {
 	text, err := os.ReadFile(filepath.Join(c.dir, "cpu.stat"))
-	for line := range strings.Lines(string(text)) {
-		if count, found := strings.CutPrefix(strings.TrimSpace(line), "nr_throttled "); found {
-			return strconv.ParseUint(count, 10, 64)
-		}
-	}
-	return 0, err
+	return uint64(numberAfter(text, "nr_throttled ")), err
 }
 
 // processorGroups returns the folder of the process's control group for processor time, and those above it.
@@ -114,10 +110,8 @@ func processorGroups(pid int) (folders []string, err error) {
 		if len(fields) != 3 {
 			continue
 		}
-		for controller := range strings.SplitSeq(fields[1], ",") {
-			if controller == "cpu" { // version 1
-				root, within = filepath.Join(groupRoot, "cpu"), fields[2]
-			}
+		if slices.Contains(strings.Split(fields[1], ","), "cpu") { // version 1
+			root, within = filepath.Join(groupRoot, "cpu"), fields[2]
 		}
 		if fields[0] == "0" && root == groupRoot {
 			within = fields[2]

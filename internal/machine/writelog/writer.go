@@ -83,11 +83,9 @@ func (w *Writer) appendString(b []byte, s string) []byte {
 	if number, ok := w.strings[s]; ok {
 		return binary.AppendUvarint(b, number)
 	}
+	b = binary.AppendUvarint(b, uint64(len(w.strings)))
 	if len(w.strings) == maxStrings {
 		clear(w.strings)
-		b = binary.AppendUvarint(b, maxStrings)
-	} else {
-		b = binary.AppendUvarint(b, uint64(len(w.strings)))
 	}
 	w.strings[s] = uint64(len(w.strings))
 	b = binary.AppendUvarint(b, uint64(len(s)))
