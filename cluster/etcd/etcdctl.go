@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -88,10 +89,8 @@ func (c *etcdctl) Do(ctx context.Context, r history.Request) history.Result {
 // etcdctlError is the last line of what etcdctl wrote, without its prefix. Earlier lines are the log of its client.
 func etcdctlError(said string, err error) string {
 	lines := strings.Split(strings.TrimSpace(said), "\n")
-	if last := strings.TrimPrefix(lines[len(lines)-1], "Error: "); last != "" {
-		return last
-	}
-	return err.Error()
+	last := strings.TrimPrefix(lines[len(lines)-1], "Error: ")
+	return cmp.Or(last, err.Error())
 }
 
 // etcdctlCall returns the arguments and the input for a request, and how to read the answer.

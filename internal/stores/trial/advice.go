@@ -27,10 +27,6 @@ func (a attempt) lines() []string {
 	return []string{fmt.Sprintf("request to %s: %s", a.node, a.Request), "answer: " + a.Answer}
 }
 
-func (t *trial) warn(format string, args ...any) {
-	t.Warnings = append(t.Warnings, fmt.Sprintf(format, args...))
-}
-
 // formation says what to check if members don't work together.
 func (t *trial) formation() string {
 	if t.Running {

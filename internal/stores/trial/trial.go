@@ -196,7 +196,8 @@ func (t *trial) readAbsent(ctx context.Context) error {
 			t.change(described.Read, "read.absent must match the store's response in that case")+"; if errors get the same response, add it to the doubtful field")
 	}
 	if t.blind = !answered(last); t.blind {
-		t.warn("a read of an absent key gets %q, which the target file lists as an error, so a lost key only appears as a failed read", last.Answer)
+		const warning = "a read of an absent key gets %q, which the target file lists as an error, so a lost key only appears as a failed read"
+		t.Warnings = append(t.Warnings, fmt.Sprintf(warning, last.Answer))
 	}
 	t.learn(last)
 	return nil

@@ -108,7 +108,8 @@ func (d *source) ask(name string, given ...string) {
 	case lasting || (method.Name() == "Lock" || method.Name() == "Campaign") && d.IntN(2) == 0:
 		stream := map[protoreflect.Name]string{"Watch": "s1", "Lease": "s2", "Election": "s3", "Lock": "s4"}[method.Parent().Name()]
 		d.say("%s %s", stream, request)
-		if read := (program.Step{Node: d.to, Request: stream + " read"}); !slices.ContainsFunc(d.streams, sameAs(read)) {
+		read := program.Step{Node: d.to, Request: stream + " read"}
+		if !slices.ContainsFunc(d.streams, func(other program.Step) bool { return other.String() == read.String() }) {
 			d.streams = append(d.streams, read)
 		}
 	case d.Float64() < d.overHTTP && gatewayPath(method) != "":
@@ -116,10 +117,6 @@ func (d *source) ask(name string, given ...string) {
 	default:
 		d.say("%s", request)
 	}
-}
-
-func sameAs(s program.Step) func(program.Step) bool {
-	return func(other program.Step) bool { return other.String() == s.String() }
 }
 
 // request leaves out those that are known to crash etcd.
