@@ -73,7 +73,7 @@ func (p *Phaser) Add(op *Op) {
 	}
 	p.due = max(p.due, op.Due)
 	if op.Return >= p.Known()-step {
-		p.recent = append(p.recent, timing{op.Due, op.Call, op.Return, op.Node, op.Result.Outcome == OK})
+		p.recent = append(p.recent, timing{op.Due, op.Call, op.Return, op.Node, op.Result.Outcome})
 	}
 }
 

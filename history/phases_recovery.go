@@ -15,7 +15,7 @@ const (
 type timing struct {
 	due, call, ret time.Duration
 	node           NodeID
-	ok             bool
+	outcome        Outcome
 }
 
 // recovered returns from when the store serves as before, after the healing or the outage with which the known phases end. It isn't
@@ -53,7 +53,7 @@ const (
 	steps   = int(watched / step)
 )
 
-type answers struct{ calls, ok int }
+type answers struct{ calls, ok, rejected int }
 
 // place is the step in which the time falls: -1 for before the healing, steps for after the last.
 func (b *backlog) place(at time.Duration) int {
@@ -67,7 +67,7 @@ func (b *backlog) add(op timing) {
 	if within(due) {
 		b.due[due]++
 	}
-	if within(end) && op.ok {
+	if within(end) && op.outcome == OK {
 		b.ok[end]++
 	}
 	if within(call) {
@@ -75,8 +75,12 @@ func (b *backlog) add(op timing) {
 			b.calls[op.node] = &[steps]answers{}
 		}
 		count := &b.calls[op.node][call]
-		if count.calls++; op.ok {
+		count.calls++
+		switch op.outcome {
+		case OK:
 			count.ok++
+		case Fail:
+			count.rejected++
 		}
 	}
 	if last := b.place(op.ret - second); due < last {
@@ -120,11 +124,11 @@ func (b *backlog) good(first, end int) bool {
 	return true
 }
 
-// starting reports whether a member's next requests from a step on still fail, because it hasn't answered any since the healing.
+// starting reports whether a member that hasn't served a request since the healing still rejects some from a step on.
 func (b *backlog) starting(from, end int) bool {
 	for _, calls := range b.calls {
 		for i, count := range calls[:end] {
-			if i >= from && count.ok < count.calls {
+			if i >= from && count.rejected > 0 {
 				return true
 			}
 			if count.ok > 0 {
