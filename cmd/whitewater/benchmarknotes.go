@@ -36,7 +36,7 @@ func (b *benchmarkCommand) noteOnKeys(cmd *cobra.Command, l *scenarios.Load, exi
 		return fmt.Sprintf("%d different keys were watched, because etcd's benchmark samples --watched-key-total keys from --key-space-size, with replacement",
 			l.Keys.KeySpace)
 	case len(b.keys) == 0 && l.Keys.KeySpace == 1:
-		return "all puts went to one key, as in etcd's benchmark; --key-space-size spreads them over more"
+		return "all puts went to one key (--key-space-size), as in etcd's benchmark"
 	case len(b.keys) > 0 && l.FirstPage:
 		return fmt.Sprintf("%d generated keys were read instead of the range from %q", l.Keys.KeySpace, b.keys[0])
 	case len(b.keys) > 0 && !existing:
@@ -74,7 +74,7 @@ func noteOnMembers(l *scenarios.Load, members int) string {
 	if l.Clients.For(members) < even {
 		flags += fmt.Sprint(" --clients ", even)
 	}
-	return fmt.Sprintf("%s; %s spreads them evenly, as etcd's benchmark does, and --target-leader sends all to the leader", got, flags)
+	return got + "; try " + flags
 }
 
 // uniqueBytes is about how long a value must be to name its run, its client, and its number.
