@@ -70,14 +70,17 @@ func peak(of func(Used) int64) measure {
 	}
 }
 
-// database is the largest of the sizes that the members reported last in the claim's phase.
+// database is the largest of the sizes that the members reported last in the claim's phase, or near the end of the load.
 func (j *Judged) database(f Facts) {
 	const lag = 500 * time.Millisecond // until the last writes are committed, and a poll has seen that
 	r, sizes := f.Recording, map[history.NodeID]int64{}
 	for i := range f.Statuses {
 		s := &f.Statuses[i]
-		inPhase := j.Phase == latency.All || history.PhaseAt(r.Phases, s.At) == j.Phase
-		if s.DBBytes > 0 && s.At <= r.Start+r.Length+lag && inPhase {
+		counts := s.At >= r.Start+r.Length*9/10 // a short load may end between two polls
+		if j.Phase != latency.All {
+			counts = history.PhaseAt(r.Phases, s.At) == j.Phase
+		}
+		if counts && s.DBBytes > 0 && s.At <= r.Start+r.Length+lag {
 			sizes[s.Node] = s.DBBytes
 		}
 	}

@@ -105,3 +105,27 @@ func TestWrongMembersAndRatios(t *testing.T) {
 		}
 	}
 }
+
+func TestDatabaseSize(t *testing.T) {
+	for _, test := range []struct {
+		polled time.Duration
+		claim  string
+		want   string
+	}{
+		{61 * time.Second, "members.database < 5MB", "missed 8 MB"},
+		{30 * time.Second, "members.database < 5MB", "inconclusive –"},
+		{70 * time.Second, "members.database < 5MB", "inconclusive –"},
+		{30 * time.Second, "members.database{faulty} < 5MB", "missed 8 MB"},
+		{61 * time.Second, "members.database{faulty} < 5MB", "inconclusive –"},
+	} {
+		facts := compacting()
+		facts.Statuses = []history.Status{
+			{Node: "n1", At: time.Second, DBBytes: 2e4},
+			{Node: "n1", At: test.polled, DBBytes: 4e6},
+			{Node: "n2", At: test.polled, DBBytes: 8e6},
+		}
+		if j := judge(t, test.claim, facts); fmt.Sprint(j.Verdict, " ", j.ShowValue()) != test.want {
+			t.Errorf("%s, polled at %v: %v %s, want %s", test.claim, test.polled, j.Verdict, j.ShowValue(), test.want)
+		}
+	}
+}
