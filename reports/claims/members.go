@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -92,24 +93,30 @@ func (j *Judged) database(f Facts) {
 }
 
 // quotient is what all members used in the full seconds of the phase, divided by a count; nil = that of answered operations.
-// Operations are counted even if usage was lost, so a second with a member's incomplete usage is left out.
+// Operations are counted even if usage was lost, so a second is left out unless every member's usage is complete.
 func quotient(amount, count func(Used) int64) measure {
 	return func(j *Judged, f Facts) {
 		r, used := f.Recording, UsedIn(f.Recording, f.Statuses)
-		bySecond, incomplete := map[int]second{}, map[int]bool{}
+		var members []history.NodeID
+		for i := range f.Statuses {
+			members = distinct.Append(members, f.Statuses[i].Node)
+		}
+		bySecond, reported, incomplete := map[int]second{}, map[int][]history.NodeID{}, map[int]bool{}
 		for _, u := range used {
 			s := bySecond[u.Second]
 			if s.part += amount(u); count != nil {
 				s.total += count(u)
 			} else {
 				s.total = r.Answered(latency.All, u.Second)
+				reported[u.Second] = distinct.Append(reported[u.Second], u.Node)
 				incomplete[u.Second] = incomplete[u.Second] || u.Incomplete
 			}
 			bySecond[u.Second] = s
 		}
 		var s sample
 		for _, n := range r.Seconds(j.Phase, true) {
-			if measured, ok := bySecond[n]; ok && !incomplete[n] {
+			complete := count != nil || len(reported[n]) == len(members) && !incomplete[n]
+			if measured, ok := bySecond[n]; ok && complete {
 				s = append(s, measured)
 				j.N += measured.total
 			}

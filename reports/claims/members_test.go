@@ -129,3 +129,18 @@ func TestDatabaseSize(t *testing.T) {
 		}
 	}
 }
+
+// The last poll of a member may come too late for the load's last second.
+func TestSecondsWithoutEveryMember(t *testing.T) {
+	for from, want := range map[time.Duration]string{50 * time.Second: "2.00 ms", 0: "–"} {
+		facts := compacting()
+		for i, s := range facts.Statuses {
+			if s.Node == "n2" && s.Usage.From >= from {
+				facts.Statuses[i].Usage = nil
+			}
+		}
+		if got := judge(t, "members.cpu_per_op{quiet} < 3ms", facts).ShowValue(); got != want {
+			t.Errorf("without n2 from %v on: %s, want %s", from, got, want)
+		}
+	}
+}
