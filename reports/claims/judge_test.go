@@ -54,7 +54,7 @@ func TestJudge(t *testing.T) {
 		{"failover.max < 5s", claims.Facts{Recording: faulty.Recording, Storm: true}, inconclusive, "failover isn't measured during a storm"},
 		{"read.p99{quiet} < 1ms", faulty, missed, ""},
 		{"read.p99{faulty} < 25ms", faulty, missed, ""},
-		{"read.p99{faulty} < 20s", faulty, inconclusive, "1.3 % were rejected or got no response"},
+		{"read.p99{faulty} < 20s", faulty, inconclusive, "1.3 % were rejected, got no response, or were never sent"},
 		{"read.p50{faulty} < 1h", faulty, met, ""},
 		{"read.p99 > 1ms", calm, met, ""},
 		{"read.p50 < 910us", calm, inconclusive, "the confidence interval includes the threshold"},

@@ -107,7 +107,7 @@ func (j *Judged) offeredOnly(rate float64) string {
 }
 
 func (j *Judged) unserved(r *latency.Recording) {
-	j.spread, j.Longer = units.ShowShare(1-j.served(r))+" were rejected or got no response, so their latency is unknown", 0
+	j.spread, j.Longer = units.ShowShare(1-j.served(r))+" were rejected, got no response, or were never sent, so their latency is unknown", 0
 }
 
 // rate is of answers, whenever the operations were due: what a store works off of a backlog counts.
