@@ -49,7 +49,7 @@ func TestLongRun(t *testing.T) {
 		}
 		files[name] = out.String()
 	}
-	for name, want := range map[string]string{"html": "show 200 of 2000 faults", "markdown": "| 7109 s | 1.00 s | ✗ **no** |", "csv": "\n7999,quiet,write,1,1,0,0,99."} {
+	for name, want := range map[string]string{"html": "show 200 of 2000 faults", "markdown": "| pause n1: no effect | 7109 s |", "csv": "\n7999,quiet,write,1,1,0,0,99."} {
 		if !strings.Contains(files[name], want) {
 			t.Errorf("%s lacks %q", name, want)
 		}

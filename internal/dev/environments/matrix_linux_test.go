@@ -93,7 +93,7 @@ func throughputClaim(w workspace) {
 
 func faultExperiment(w workspace) {
 	w.run(0, shortRun+" --failover --fault partition:leader@1s+3s")
-	w.expect("recovery  failover", "stdout")
+	w.expect(`recovery failover .* partition n\d \(leader\)`, "stdout")
 }
 
 func targetFile(w workspace) {
@@ -153,6 +153,7 @@ func matrixAdapts(w workspace) {
 
 func huntAdapts(w workspace) {
 	w.run(0, "hunt --target direct.yaml --runs 1 --seed 1 --markdown hunt.md --junit hunt.xml --json hunt.json --html hunt.html")
+	w.expect(`untested \d+ gaps`, "stdout")
 	for _, fault := range []string{"partition", "power-loss"} {
 		w.expect(fault+"[^:]*: a container", "hunt.md", "hunt.xml", "hunt.json", "hunt.html", "runs/hunts/*/hunt.json")
 	}
