@@ -26,7 +26,6 @@ func (b *block) measured() {
 	b.lines(r.Tested)
 	b.figures(r.Operations)
 	b.figures(r.Work)
-	b.gap()
 	b.histogram(r.Histogram)
 	b.chart()
 	b.lines(r.Gaps)
