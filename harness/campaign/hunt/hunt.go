@@ -408,7 +408,8 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	}
 	err := h.saveSearch()
 	h.state.Notes, h.state.Coverage = h.details(), h.coverage()
-	h.state.Verdict, h.state.Reason = strings.ToLower(h.word(h.exit())), h.answer(h.exit())
+	exit := h.exit()
+	h.state.Verdict, h.state.Reason = strings.ToLower(h.word(exit)), h.answer(exit)
 	o := h.outcome()
 	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
 	return o, nil

@@ -19,11 +19,12 @@ import (
 // notes returns what a reader needs to know what the verdict is worth. Unless they are wanted in full, each topic takes one line.
 func (h *Hunt) notes(full bool) (rows [][]string) {
 	if change := h.state.Change; change != nil {
-		rows = slices.DeleteFunc(change.Rows(), func(row []string) bool { return row[0] == "ran" && !full })
+		rows = change.Rows()
 	}
-	for _, row := range rows {
-		if !full { // the row "change" has the count of a long list
-			row[1] = summary.Clip(row[1], 300)
+	if !full {
+		rows = slices.DeleteFunc(rows, func(row []string) bool { return row[0] == "ran" })
+		for _, row := range rows {
+			row[1] = summary.Clip(row[1], 300) // the row "change" has the count of a long list
 		}
 	}
 	missing, untested, untried := h.gaps()

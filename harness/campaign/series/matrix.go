@@ -69,7 +69,8 @@ func FailedFirst(all []scenarios.Cell, root string) error {
 // content shows the cells, as far as the series came.
 func (p *Page) content(s *Series) html.Matrix {
 	page := html.Matrix{What: s.What, Tally: s.tally(), Exit: s.exit(), Untested: s.untested()}
-	page.Axes, page.Figures, page.Tables, page.Caveats = p.axisPaths(), s.measure().groups, s.measure().tables, s.measure().caveats
+	measured := s.measure()
+	page.Axes, page.Figures, page.Tables, page.Caveats = p.axisPaths(), measured.groups, measured.tables, measured.caveats
 	for i, r := range p.results(s) {
 		c := p.Cells[i]
 		cell := html.MatrixCell{Name: c.Name, Scenario: c.Scenario.Name, Settings: c.Settings, Seed: c.Seed, Exit: reports.ExitUnknown}
