@@ -46,6 +46,9 @@ type Config struct {
 	Scenario string
 	// Change changes the scenario before it runs; nil = it runs as it is.
 	Change func(*scenarios.Scenario)
+	// Accepted are files of accepted findings, which don't fail the test (docs/FINDINGS.md); "known" stands for the built-in list of
+	// etcd's bugs.
+	Accepted []string
 	// Dir is the folder that keeps all runs. "" = a temporary one, which is removed if the test passes.
 	Dir string
 	// Simulate is the number of runs in simulated time, each with the next seed; 0 = one run in real time. The target file's simulate names
@@ -157,6 +160,7 @@ func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, 
 		return nil, nil, err
 	}
 	req := runner.Request{Name: cmp.Or(c.Scenario, scenarios.DefaultName), Adapt: func(s *scenarios.Scenario) {
+		s.Accepted = append(s.Accepted, c.Accepted...)
 		if c.Change != nil {
 			c.Change(s)
 		}

@@ -71,8 +71,8 @@ func TestLeaseDoubtsByEffect(t *testing.T) {
 		{"delay leader", Pass},
 		{"disk-stall leader effects=(slows)", Pass},
 		{"new-year leader effects=(shifts-clock)", Pass},
-		{"something-new leader", Pass},
-		{"something-newer leader effects=(bewitches)", Pass},
+		{"something-new leader", Unknown},
+		{"something-newer leader effects=(bewitches)", Unknown},
 		{"kill leader", Fail},
 		{"oom leader effects=(kills)", Fail},
 		{"pause leader effects=(kills)", Fail}, // its own word counts

@@ -9,7 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/excuse"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
@@ -77,6 +79,22 @@ func TestTooLargeToBlame(t *testing.T) {
 	}
 }
 
+// No check passes with a guess, whichever way it became one.
+func TestGuessesNeverPass(t *testing.T) {
+	for _, e := range excuse.All {
+		name, kinds, _ := strings.Cut(strings.Split(e.Symptoms, "; ")[0], ": ")
+		h := parse(t, "meta target=etcd version=3.4.3")
+		found := verdict.Of(strings.Split(kinds, ", ")[0]).Perhaps(true, e.Name)
+		for strict, want := range map[bool]Verdict{false: Unknown, true: Fail} {
+			f := check.NewFindings(name, h, Limits{Strict: strict})
+			f.Fail(found, "a rule is broken", nil)
+			if got := f.Done(1, "passed", ""); got.Verdict != want {
+				t.Errorf("%s, strict = %v: %v", e.Name, strict, said(got))
+			}
+		}
+	}
+}
+
 // --strict turns off the excuses that rest on a guess, and no others.
 func TestStrict(t *testing.T) {
 	const twofold = `
@@ -90,7 +108,7 @@ response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
 	} {
 		usual := Judge(t.Context(), parse(t, text), []string{"watch"}, Limits{})[0]
 		strict := Judge(t.Context(), parse(t, text), []string{"watch"}, Limits{Strict: true})[0]
-		if usual.Verdict == Fail || len(usual.Excused) == 0 || strict.Verdict != want {
+		if usual.Verdict == Fail || (usual.Verdict == Unknown) != (want == Fail) || len(usual.Excused) == 0 || strict.Verdict != want {
 			t.Errorf("%s\n%v\nstrict: %v", text, said(usual), said(strict))
 		}
 	}
@@ -115,7 +133,7 @@ func TestExcusesAreListed(t *testing.T) {
 		if e.Etcd {
 			scope = strings.TrimSpace("etcd " + strings.Join(e.Releases, ", "))
 		}
-		if e.Unknown {
+		if !e.Passes() {
 			outcome = "unknown"
 		}
 		table += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", name, strings.Join(checks, ", "), scope, outcome, e.Reason)

@@ -153,7 +153,8 @@ func TestAWatchThatIsFarBehind(t *testing.T) {
 					t.Errorf("no %s: %v", kind, said(got[0]))
 				}
 			}
-			if (got[0].Verdict == Pass) != (c.kinds == nil) {
+			others := slices.DeleteFunc(kindsOf(got[0]), func(kind string) bool { return kind == "behind-bookmark" })
+			if (len(others) == 0) != (c.kinds == nil) {
 				t.Errorf("wrong verdict: %v", said(got[0]))
 			}
 		})

@@ -44,6 +44,8 @@ func (s *Scenario) checkFinding(say func(path, format string, args ...any)) {
 		say("finding.runs", "expected 0 to %d, got %d", maxRuns, f.Runs)
 	case f.Failures < 0 || f.Failures > f.Runs:
 		say("finding.failures", "expected 0 to finding.runs (%d), got %d", f.Runs, f.Failures)
+	case s.IsFinding() && len(s.Accepted) > 0:
+		say("accepted", "can't be used with a finding's file, whose bug would then look fixed")
 	case s.IsFinding() && s.Expect == Violation:
 		say("expect", "can't be violation in a finding's file, which passes when the bug is gone")
 	}

@@ -31,10 +31,12 @@ type Scenario struct {
 	Timing  Timing
 	Checks  []string // empty = all checks
 	Checker Limits
-	Abort   Abort
-	Claims  []Claim
-	Hunt    Hunting
-	Finding Finding
+	// Accepted are files of accepted findings, which don't fail the run; "known" stands for the built-in list of etcd's bugs.
+	Accepted []string
+	Abort    Abort
+	Claims   []Claim
+	Hunt     Hunting
+	Finding  Finding
 	// Remarks say how the load differs from what another tool would make of the file that it was read from. They aren't written to files.
 	Remarks []string
 }
@@ -217,7 +219,7 @@ type Limits struct {
 	Timeout  time.Duration // time limit of each check
 	Memory   units.Size
 	Evidence bool // use the members' own files
-	Strict   bool // use no excuse that is a guess, such as a known bug
+	Strict   bool // use no excuse that is a guess
 	// Lifetimes counts leases that end early as violations, even if a fault changed the leader's clock.
 	Lifetimes bool
 	// PowerCuts records what members do to their files, and finds out what a power cut at any moment would have left.

@@ -27,7 +27,10 @@ type Findings struct {
 }
 
 // symptom is what sets a finding apart from others, so that it deserves a counterexample.
-type symptom struct{ kind, variant, crash string }
+type symptom struct {
+	kind, variant, crash string
+	bug                  *known.Bug // that it certainly is; nil = none
+}
 
 type doubt struct{ name, why string }
 
@@ -59,14 +62,18 @@ func (f *Findings) Fail(found verdict.Finding, why string, ops []history.Op, not
 		return nil
 	}
 	f.Failures++
-	kind, enough := found.Kind, f.Enough(found)
+	kind, seen := found.Kind, f.symptomOf(found)
+	if seen.bug != nil {
+		f.Filed.Known = verdict.AddKnown(f.Filed.Known, seen.bug.Seen(f.History.Meta.Release()))
+	}
+	enough := f.hasEnough(seen)
 	if f.byKind[kind]++; enough {
 		f.Note("%s: %s", kind, why)
 		return nil
 	}
-	f.symptom[symptomOf(found)] = true
+	f.symptom[seen] = true
 	found.Pleas = nil
-	c := verdict.Counterexample{Name: kind, Kind: kind, Finding: found, Why: kind + ": " + why, Notes: append(f.knownNote(&found), notes...), Of: f.ops}
+	c := verdict.Counterexample{Name: kind, Kind: kind, Finding: found, Why: kind + ": " + why, Notes: append(f.knownNote(seen.bug), notes...), Of: f.ops}
 	if n := f.byKind[kind]; n > 1 {
 		c.Name = fmt.Sprintf("%s-%d", kind, n)
 	}
@@ -86,18 +93,14 @@ func (f *Findings) Excused(found verdict.Finding, why string) bool {
 		return false
 	}
 	e.Count(&f.Filed, 1)
-	if e.Name == excuse.KnownBug {
-		f.Filed.Known = verdict.AddKnown(f.Filed.Known, known.SetAside(f.History, &found).Seen(f.History.Meta.Release()))
-	}
-	if e.Unknown {
-		f.Doubt(e.Name, "%s", cmp.Or(pleaded, why+"; "+e.Reason))
+	if !e.Passes() {
+		f.Doubt(e.Name, "%s", cmp.Or(pleaded, e.Explain(why)))
 	}
 	return true
 }
 
 // knownNote names the bug that certainly causes a finding, for the notes of its counterexample.
-func (f *Findings) knownNote(found *verdict.Finding) []string {
-	b := known.Recognize(f.History, found).Is
+func (f *Findings) knownNote(b *known.Bug) []string {
 	if b == nil {
 		return nil
 	}
@@ -107,15 +110,18 @@ func (f *Findings) knownNote(found *verdict.Finding) []string {
 
 // Enough reports whether a finding would get no counterexample, so that there is no need to look for its operations. The first one of each
 // symptom gets one, so that many findings of one bug can't hide another.
-func (f *Findings) Enough(found verdict.Finding) bool {
-	if !f.symptom[symptomOf(found)] && len(f.symptom) < mostSymptoms {
+func (f *Findings) Enough(found verdict.Finding) bool { return f.hasEnough(f.symptomOf(found)) }
+
+func (f *Findings) hasEnough(s symptom) bool {
+	if !f.symptom[s] && len(f.symptom) < mostSymptoms {
 		return false
 	}
-	return f.byKind[found.Kind] >= verdict.ExamplesPerKind || len(f.Filed.Counterexample) >= verdict.Examples
+	return f.byKind[s.kind] >= verdict.ExamplesPerKind || len(f.Filed.Counterexample) >= verdict.Examples
 }
 
-func symptomOf(found verdict.Finding) symptom {
-	s := symptom{kind: found.Kind, variant: found.Variant}
+func (f *Findings) symptomOf(found verdict.Finding) symptom {
+	found.Check = f.check
+	s := symptom{kind: found.Kind, variant: found.Variant, bug: known.Recognize(f.History, &found).Is}
 	if found.Crash != nil {
 		s.crash = found.Crash.Signature
 	}
@@ -171,7 +177,11 @@ func (f *Findings) Done(judged int, pass, nothing string) verdict.Result {
 	res.Ops = judged
 	switch {
 	case f.Failures > 0:
+		res.Counterexample = f.newFirst(res.Counterexample)
 		res.Verdict, res.Why = verdict.Fail, verdict.FirstOf(res.Counterexample[0].Why, f.Failures)
+		if len(f.doubts) > 0 {
+			res.Undecided = f.doubts[0].why
+		}
 	case len(f.doubts) > 0:
 		res.Verdict, res.Why, res.Doubt = verdict.Unknown, f.doubts[0].why, f.doubts[0].name
 		for _, d := range f.doubts[1:] {
@@ -184,4 +194,17 @@ func (f *Findings) Done(judged int, pass, nothing string) verdict.Result {
 	}
 	res.Details = verdict.ClipCounting(res.Details, f.unnoted)
 	return res
+}
+
+// newFirst returns the counterexamples with those of known bugs at the end.
+func (f *Findings) newFirst(all []verdict.Counterexample) []verdict.Counterexample {
+	var fresh, familiar []verdict.Counterexample
+	for _, c := range all {
+		if f.symptomOf(c.Finding).bug == nil {
+			fresh = append(fresh, c)
+		} else {
+			familiar = append(familiar, c)
+		}
+	}
+	return append(fresh, familiar...)
 }

@@ -2,6 +2,7 @@ package excuse
 
 import (
 	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -15,7 +16,6 @@ const (
 	IdleWatch            = "idle-watch"
 	OldLogin             = "old-login"
 	ShadowedPermission   = "shadowed-permission"
-	ClockEndedSession    = "clock-ended-session"
 )
 
 const compactionSymptoms = "linearizable: compaction; watch: wrongly-compacted, no-previous"
@@ -32,7 +32,12 @@ var ofAnswers = []Excuse{
 		Reason:   "a member that has just restarted may not have applied everything that it had applied before",
 		Symptoms: "serializable: went-back",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
-			return mayHaveRestarted(h, f.Node) && faultOn(h, f, restarts)
+			e := evidenceOf(h, f.Node)
+			return (e == nil || wasRestarted(e)) && faultOn(h, f, mayRestart)
+		},
+		Proves: func(h *history.History, f *verdict.Finding) bool {
+			killed := func(fault *history.Fault) bool { return fault.TookEffect && fault.Does(history.Kills) }
+			return evidenceOf(h, f.Node) != nil || faultOn(h, f, killed)
 		},
 	},
 	{
@@ -55,9 +60,9 @@ var ofAnswers = []Excuse{
 	{
 		Name:     IdleWatch,
 		Reason:   "when an etcd member gets a snapshot, it cancels watches without recent events as compacted, despite later progress notifications",
-		Guess:    true,
 		Etcd:     true,
 		Symptoms: "watch: wrongly-compacted",
+		Proves:   gotSnapshot,
 	},
 	{
 		Name:     OldLogin,
@@ -72,17 +77,9 @@ var ofAnswers = []Excuse{
 		Symptoms: "auth",
 	},
 	{
-		Name:     ClockEndedSession,
-		Reason:   "a jump of the leader's clock expires all sessions at once, after which etcd lets waiting candidates win (etcd 19597)",
-		Guess:    true,
-		Etcd:     true,
-		Symptoms: "election: won-without-key",
-	},
-	{
 		Name:     "command-may-write",
 		Reason:   "a custom fault command may have changed the run's initial data",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "survival: data-lost",
 		Covers: func(h *history.History, _ *verdict.Finding) bool {
 			return slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Does(history.Writes) })
@@ -95,12 +92,20 @@ func Compacted(f verdict.Finding, others verdict.Unrecorded, rev int64) verdict.
 	return f.Unless(others.Reaches(rev), UnrecordedCompaction).Unless(others.Unseen(), PossibleCompaction)
 }
 
-// mayHaveRestarted reports whether a member may have been restarted: always, unless its evidence says that it wasn't.
-func mayHaveRestarted(h *history.History, node history.NodeID) bool {
-	for i := range h.Evidence {
-		if e := &h.Evidence[i]; e.Node == node {
-			return e.Restarts > 0 || len(e.Exits) > 0
-		}
-	}
-	return true
+// mayRestart reports whether a fault may end a member's process and start another one.
+func mayRestart(f *history.Fault) bool {
+	return f.MayDo(history.Kills, history.Replaces, history.ResetsTerms) || f.EndsProcesses()
+}
+
+func wasRestarted(e *history.Evidence) bool { return e.Restarts > 0 || len(e.Exits) > 0 }
+
+// appliesSnapshotWithin is how long an undisturbed member may take from logging a snapshot to applying it.
+const appliesSnapshotWithin = 2 * time.Second
+
+// gotSnapshot reports whether the member's log shows that it got a snapshot while the watch of a finding was open.
+func gotSnapshot(h *history.History, f *verdict.Finding) bool {
+	e := evidenceOf(h, f.Node)
+	return e != nil && slices.ContainsFunc(e.ReceivedAt, func(at time.Duration) bool {
+		return at <= f.At && (at >= f.From-appliesSnapshotWithin || verdict.FaultOn(h, f.Node, f.From, f.From))
+	})
 }

@@ -2,6 +2,8 @@ package excuse
 
 import (
 	"regexp"
+	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -27,6 +29,36 @@ func lostThreadTo(kind stacktrace.Kind) func(*history.History, *verdict.Finding)
 	}
 }
 
+// lostConnection reports whether the run proves that a thread died with its connection: its own report does, or the run had just made
+// other members unreachable. Members also can't reach each other while they start and stop.
+func lostConnection(h *history.History, f *verdict.Finding) bool {
+	if stacktrace.ProvesDisconnect(f.Log) {
+		return true
+	}
+	outsideLoad := f.At < h.Meta.LoadStart || h.Meta.FinalEnd > 0 && f.From > h.Meta.FinalEnd
+	disconnected := slices.ContainsFunc(h.Faults, func(fault history.Fault) bool {
+		return fault.TookEffect && breaksConnections(&fault) && verdict.Active(&fault, f.From-connectionTimeout, f.At)
+	})
+	return outsideLoad || disconnected
+}
+
+// connectionTimeout is how long after a fault a thread may still notice that its connection has broken.
+const connectionTimeout = 30 * time.Second
+
+func breaksConnections(f *history.Fault) bool {
+	return f.EndsProcesses() || f.Does(history.CutsLinks, history.Isolates, history.Splits, history.Hides, history.HoldsBack,
+		history.Kills, history.Freezes, history.Slows, history.StallsDisk)
+}
+
+// isProgrammingError reports whether a crash is a mistake in the program, such as a nil pointer. A member may give up after an error, but
+// not like that.
+func isProgrammingError(h *history.History, f *verdict.Finding) bool {
+	if f.Crash == nil || stacktrace.InGoRuntime(f.Log) {
+		return false
+	}
+	return stacktrace.IsProgrammingError(f.Crash.Message) || stacktrace.IsProgrammingError(exitStatus(h, f)) || exceptionOf(f).IsProgrammingError()
+}
+
 // exitedOnRemoval reports whether the time and the status of an exit are those of a member that was removed from the cluster.
 func exitedOnRemoval(h *history.History, f *verdict.Finding) bool {
 	switch exitStatus(h, f) {
@@ -50,9 +82,14 @@ func exitedOnPurpose(h *history.History, f *verdict.Finding) bool {
 
 // diedOf reports whether the last words of a crash match a pattern, or the causes of its exception do.
 func diedOf(f *verdict.Finding, pattern *regexp.Regexp) bool {
+	return f.Crash != nil && (pattern.MatchString(f.Crash.Message) || exceptionOf(f).Mentions(pattern))
+}
+
+// exceptionOf returns the uncaught exception of a crash, or the zero value.
+func exceptionOf(f *verdict.Finding) stacktrace.Exception {
 	e, found := stacktrace.OfThread(f.Log)
 	if !found {
 		e, _ = stacktrace.OfMain(f.Log)
 	}
-	return f.Crash != nil && (pattern.MatchString(f.Crash.Message) || e.Mentions(pattern))
+	return e
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
@@ -75,7 +76,8 @@ var ofCrashes = []Excuse{
 		Symptoms: crashKinds + "; assertions",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			log := strings.Join(f.Log, "\n")
-			return struck(h, f, refuses) && (shortage.Mentioned(log) || diskError.MatchString(log)) && !isMistake(f)
+			namesError := shortage.Mentioned(log) || diskError.MatchString(log) || runtimeShortage.MatchString(log)
+			return struck(h, f, refuses) && namesError && !isProgrammingError(h, f)
 		},
 	},
 	{
@@ -83,7 +85,7 @@ var ofCrashes = []Excuse{
 		Reason:   "the crash message names a disk error that was injected earlier; a process may notice an error in background work much later",
 		Symptoms: crashKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
-			return diedOf(f, diskError) && !isMistake(f) && hadDiskErrors(h, f)
+			return diedOf(f, diskError) && !isProgrammingError(h, f) && hadDiskErrors(h, f)
 		},
 	},
 	{
@@ -93,26 +95,28 @@ var ofCrashes = []Excuse{
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			return struck(h, f, func(fault *history.Fault) bool { return fault.MayDamage(f.Node) })
 		},
+		Proves: func(h *history.History, f *verdict.Finding) bool { return struck(h, f, didDamage) },
 	},
 	{
 		Name:     "unnamed-injected-error",
 		Reason:   "the member exited while a fault made its disk fail or limited its resources, but its crash message doesn't name that error",
-		Guess:    true,
 		Symptoms: crashKinds + "; assertions",
-		Covers:   func(h *history.History, f *verdict.Finding) bool { return struck(h, f, refuses) && !isMistake(f) },
+		Covers: func(h *history.History, f *verdict.Finding) bool {
+			return struck(h, f, refuses) && !isProgrammingError(h, f)
+		},
+		Proves: stoppedForInjectedError,
 	},
 	{
 		Name:     "connection-thread",
 		Reason:   "a thread died of a connection or shutdown error, and many servers have one thread per connection",
-		Guess:    true,
 		Symptoms: threadKinds,
 		Covers:   lostThreadTo(stacktrace.Disconnect),
+		Proves:   lostConnection,
 	},
 	{
 		Name:     "unclear-report",
 		Reason:   "a thread died, but its report doesn't show whether a broken connection was the cause",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: threadKinds,
 		Covers:   lostThreadTo(stacktrace.Unclear),
 	},
@@ -137,7 +141,6 @@ var ofCrashes = []Excuse{
 		Name:     "out-of-memory",
 		Reason:   "the member ran out of memory, and an earlier fault may have left it with too little",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: crashKinds,
 		Covers: func(_ *history.History, f *verdict.Finding) bool {
 			return f.Crash != nil && shortage.OfMemory(f.Crash.Message)
@@ -147,7 +150,6 @@ var ofCrashes = []Excuse{
 		Name:     "killed-from-outside",
 		Reason:   "Whitewater didn't kill it, so the system may have had no memory left",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "crashes: exit",
 		Covers:   func(h *history.History, f *verdict.Finding) bool { return exitStatus(h, f) == crash.Killed },
 	},
@@ -155,14 +157,12 @@ var ofCrashes = []Excuse{
 		Name:     IntactDisk,
 		Reason:   "the member's files looked intact after the power cut, so the way it was started may be at fault",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "power-cuts: no-start",
 	},
 	{
 		Name:     UnrecordedFiles,
 		Reason:   "a member wrote files in a way that wasn't recorded, so the disk that it was started from may lack what it had synced",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "power-cuts: lost",
 	},
 }
@@ -179,7 +179,10 @@ func struck(h *history.History, f *verdict.Finding, fits func(*history.Fault) bo
 }
 
 // diskError matches the errors that faults have a disk return.
-var diskError = regexp.MustCompile(`(?i)input/output error|no space left on device`)
+var diskError = regexp.MustCompile(`(?i)input/output error|no space left on device|\bE(?:IO|NOSPC)\b|disk I/O error|database or disk is full`)
+
+// runtimeShortage matches the exceptions with which language runtimes report a lack of memory.
+var runtimeShortage = regexp.MustCompile(`\b(?:OutOf)?MemoryError\b|std::bad_alloc|memory allocation of \d+ bytes failed`)
 
 // hadDiskErrors reports whether a fault has made the disk fail for the very process that the finding is about. etcd prepares the next segment
 // of its log in advance, and only looks at the error when it needs that file.
@@ -208,12 +211,32 @@ func hadDiskErrors(h *history.History, f *verdict.Finding) bool {
 func refuses(f *history.Fault) bool { return f.Does(history.BreaksDisk, history.Starves) }
 func removes(f *history.Fault) bool { return f.Does(history.Removes) }
 
-// isMistake reports whether a crash is a mistake in the program, such as a nil pointer. A member may give up after an error, but not like that.
-func isMistake(f *verdict.Finding) bool {
-	return f.Crash != nil && mistake.MatchString(f.Crash.Message)
+// didDamage reports whether a fault has seen itself corrupt or remove data.
+func didDamage(f *history.Fault) bool {
+	return f.TookEffect && f.Does(history.BreaksDisk) && !f.Does(history.SparesData)
 }
 
-var mistake = regexp.MustCompile(`runtime error: |^signal SIGSEGV|^AddressSanitizer: (?:SEGV|heap-|stack-|global-|attempting)`)
+// stoppedForInjectedError reports whether a fault took effect, and the member ended in a way that needs no mistake of its own: it shut
+// itself down, or the kernel sent it the signal for that error. A panic or an exception about something else may be an unrelated bug.
+func stoppedForInjectedError(h *history.History, f *verdict.Finding) bool {
+	injected := func(effects ...history.Effect) bool {
+		return struck(h, f, func(fault *history.Fault) bool { return fault.TookEffect && fault.Does(effects...) })
+	}
+	switch status := exitStatus(h, f); {
+	case f.Crash == nil:
+		return false
+	case status == crash.Killed:
+		return injected(history.Starves)
+	case mappedFileError.MatchString(status), slices.ContainsFunc(f.Log, mappedFileError.MatchString):
+		return injected(history.BreaksDisk)
+	default:
+		shutDown := f.Kind == lastwords.Fatal || f.Kind == crash.Exit && strings.HasPrefix(status, "exit status") && exitedOnPurpose(h, f)
+		return shutDown && injected(history.BreaksDisk, history.Starves)
+	}
+}
+
+// mappedFileError matches the signal with which the kernel reports an I/O error of a memory-mapped file.
+var mappedFileError = regexp.MustCompile(`\bSIGBUS\b|(?i:\bbus error)`)
 
 // notAddedAgain reports whether an earlier fault had failed to add the member to the cluster again.
 func notAddedAgain(h *history.History, f *verdict.Finding) bool {

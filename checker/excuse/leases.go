@@ -13,8 +13,7 @@ const (
 var ofLeases = []Excuse{
 	{
 		Name:     DeposedLeader,
-		Reason:   "keep-alives and TTL queries don't go through Raft, so during an election or a pause, a leader that was already replaced may have responded",
-		Guess:    true,
+		Reason:   "keep-alives and TTL queries don't go through Raft, and the leader had just been replaced, or a fault was holding it up",
 		Symptoms: "lease: vanished, lease-not-found, lease-not-listed, wrong-remaining-time, renewed-after-revoke; discovery: vanished",
 	},
 	{
@@ -33,7 +32,6 @@ var ofLeases = []Excuse{
 		Name:     OtherRevoker,
 		Reason:   "there are signs of another client, which may have revoked the lease; a simulation has no other clients, so it never gets this excuse",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "lease: vanished, vanished-by-old-leader, lease-not-found, lease-not-listed; discovery: vanished, vanished-by-old-leader",
 	},
 	{

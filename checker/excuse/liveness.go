@@ -46,48 +46,35 @@ var ofLiveness = []Excuse{
 	{
 		Name:     FaultyLeader,
 		Reason:   "the majority still followed a leader that a fault had slowed down or partly cut off, and Raft only replaces a leader that falls silent",
-		Guess:    true,
 		Symptoms: "availability: stall; activity",
 	},
 	{
 		Name:     DisruptiveMember,
 		Reason:   "the terms kept rising while a faulty member could still reach the majority, and without pre-vote such a member can force elections forever",
-		Guess:    true,
 		Symptoms: "availability: stall",
 	},
 	{
 		Name:     SplitVotes,
 		Reason:   "the members held one election after another, and up to 40 election timeouts of that can be bad luck",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "availability: stall",
 	},
 	{
 		Name:     Overloaded,
 		Reason:   "the revision kept rising, so the store may only have been slower than its clients' timeout",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "availability: stall",
 	},
 	{
 		Name:     BusyMember,
 		Reason:   "a member was busy and rejected no requests, so the store may only have been slower than its clients' timeout",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "availability: stall",
-	},
-	{
-		Name:     "interrupted-join",
-		Reason:   "few stores promise that a member can go on after its join was interrupted, and it joined after its data was erased",
-		Guess:    true,
-		Symptoms: "recovery: stuck-join",
-		Covers:   func(*history.History, *verdict.Finding) bool { return true },
 	},
 	{
 		Name:     RejectedTransfer,
 		Reason:   "the leader rejected a transfer at once, so the request itself may be wrong",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "recovery: no-transfer",
 	},
 	{
@@ -122,7 +109,6 @@ var ofLiveness = []Excuse{
 		Name:     doubt.LargeStore,
 		Reason:   "a store with more than 64 MiB, or with more than five minutes of load, may need more time to start or to catch up",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: livenessKinds,
 		Covers:   mayBeLarge,
 	},
@@ -130,7 +116,6 @@ var ofLiveness = []Excuse{
 		Name:     doubt.SlowStarter,
 		Reason:   "the members were already slow to start before any fault: they needed more than 15 s",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers:   func(h *history.History, _ *verdict.Finding) bool { return 2*h.Meta.LoadStart > h.Meta.RecoveryTime() },
 	},
@@ -138,7 +123,6 @@ var ofLiveness = []Excuse{
 		Name:     doubt.FloodedStore,
 		Reason:   "the store got more requests than it could serve, and may still have been processing the backlog; lower the rate",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			return f.From < h.Meta.FloodedUntil && f.At < h.Meta.FloodedUntil+h.Meta.RecoveryTime()
@@ -157,7 +141,6 @@ var ofLiveness = []Excuse{
 		Name:     "expired-credentials",
 		Reason:   "the store no longer accepted the credentials from the environment, which may have expired",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: stuckKinds + "; " + stallKinds,
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			// If a token expires during the wait for a recovery, only the final reads show that.
@@ -168,14 +151,12 @@ var ofLiveness = []Excuse{
 		Name:     ClientOrProxy,
 		Reason:   "the members looked healthy, so the client program or the proxies may be at fault",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: "recovery: no-service; availability: stall",
 	},
 	{
 		Name:     BusyMachine,
 		Reason:   "the machine may have been too busy: most members didn't respond to status requests, Whitewater itself fell behind, or an fsync took over half a second",
 		Guess:    true,
-		Unknown:  true,
 		Symptoms: livenessKinds,
 		Covers:   mayBeBusy,
 	},

@@ -3,6 +3,7 @@ package excuse
 import (
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -37,16 +38,14 @@ var ofRaft = []Excuse{
 	{
 		Name:     "damaged-raft-state",
 		Reason:   "a fault had damaged the member's files, so it may have forgotten its votes, a compaction, or the list of members",
-		Guess:    true,
-		Symptoms: "leader-terms: two votes, too few votes, committed too early; hashes: compaction-skipped",
+		Symptoms: "leader-terms: two votes, term went back, too few votes, committed too early; hashes: compaction-skipped",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool { return fault.MayDamage(f.Node) && fault.Start <= f.At })
 		},
-	},
-	{
-		Name:     "term-of-restarted-member",
-		Reason:   "a status has the term of the last entry that was applied, and a member that restarts applies old entries again",
-		Symptoms: "leader-terms: term went back",
-		Covers:   func(h *history.History, f *verdict.Finding) bool { return faultOn(h, f, restarts) },
+		// Raft relies on stable storage, so it promises nothing about a vote or a term across damage to the files that hold them.
+		Proves: func(h *history.History, f *verdict.Finding) bool {
+			forgot := f.Kind == broken.TwoVotes || f.Kind == broken.ReportedTermWentBack
+			return forgot && faultOn(h, f, didDamage)
+		},
 	},
 }

@@ -1,22 +1,9 @@
 package excuse
 
 import (
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
-
-// KnownBug is the excuse for the findings of a bug that is set aside; see known.SetAside.
-const KnownBug = "known-bug"
-
-var ofKnownBugs = []Excuse{{
-	Name:     KnownBug,
-	Reason:   "the release has a known bug with exactly this symptom, and the run met that bug's preconditions",
-	Guess:    true,
-	Etcd:     true,
-	Symptoms: "watch; auth; lease; discovery; lock; election",
-	Covers:   func(h *history.History, f *verdict.Finding) bool { return known.SetAside(h, f) != nil },
-}}
 
 // The excuses that take back all findings of a check, because the history may not be what the store was really asked; see TakeBack.
 const (
@@ -29,10 +16,9 @@ const (
 
 var ofRuns = []Excuse{
 	{
-		Name:    OtherClient,
-		Reason:  "the members' logs have writes to the load's keys that no recorded operation made; a simulation has no other clients, so it never gets this excuse",
-		Guess:   true,
-		Unknown: true,
+		Name:   OtherClient,
+		Reason: "the members' logs have writes to the load's keys that no recorded operation made; a simulation has no other clients, so it never gets this excuse",
+		Guess:  true,
 	},
 	{
 		Name:    LostGenerator,

@@ -44,8 +44,9 @@ func checkTransfers(f *check.Findings) {
 	f.Fail(pleadDamage(h, found, h.Meta.Nodes...), why, nil).Show(during.table(h, first.LeaderBefore))
 }
 
-// checkJoins reports members that only joined because their data was erased a second time.
-func checkJoins(f *check.Findings) {
+// checkJoins reports members that only joined because their data was erased a second time. Raft doesn't promise that an interrupted join
+// can be resumed, so that is only a rule with --strict.
+func checkJoins(f *check.Findings, lim verdict.Limits) {
 	h := f.History
 	for i := range h.Faults {
 		fault := &h.Faults[i]
@@ -53,6 +54,10 @@ func checkJoins(f *check.Findings) {
 			found := verdict.OfMember(broken.StuckJoin, node, fault.End).Since(fault.Heal)
 			why := fmt.Sprintf("%s was added at %s, and made no progress in a healthy cluster after its join was interrupted, until its data was erased",
 				node, h.When(fault.Heal))
+			if !lim.Strict {
+				f.Note("%s", why)
+				continue
+			}
 			f.Fail(found, why, nil).Show(check.LinesTable("the course of the change", fault.Evidence))
 		}
 	}

@@ -27,7 +27,7 @@ func Recovery(_ context.Context, h *history.History, lim verdict.Limits) verdict
 	f, m := check.NewFindings("recovery", h, lim), &h.Meta
 	checkShutdowns(f)
 	checkHeals(f)
-	checkJoins(f)
+	checkJoins(f, lim)
 	checkFollowers(f)
 	switch {
 	case m.Healed == 0 || m.FinalStart == 0 || len(h.Statuses) == 0:

@@ -252,13 +252,20 @@ func (j *stallJudge) clusterStall(s *service, what string, silence period) *stal
 func (j *stallJudge) clusterFinding(majority []history.NodeID, series []failure) verdict.Finding {
 	h, during := j.h, spanOf(series)
 	// What the members report at the beginning may be left over from before the stall.
-	view := viewOf(h.StatusesBetween((during.from+during.to)/2, during.to), majority)
+	statuses := h.StatusesBetween((during.from+during.to)/2, during.to)
+	view := viewOf(statuses, majority)
 	faulty := slices.DeleteFunc(without(h.Meta.Nodes, majority), func(n history.NodeID) bool { return !j.disturbed.faultyButHeard(n, during) })
 	followed := slices.ContainsFunc(faulty, func(n history.NodeID) bool { return slices.Contains(view.leaders, n) })
+	onlyFollowed := followed && len(without(view.leaders, faulty)) == 0
+	campaigned := slices.ContainsFunc(faulty, func(n history.NodeID) bool {
+		return viewOf(statuses, []history.NodeID{n}).termsRose && missesHeartbeats(h, n, during)
+	})
 	refused := slices.ContainsFunc(series, func(x failure) bool { return x.refused })
 	found := verdict.OfMember(broken.Stall, "", during.to).Since(during.from).
-		Unless(followed || len(faulty) > 0 && !view.hasTerms, excuse.FaultyLeader).
-		Unless(view.termsRose && len(faulty) > 0, excuse.DisruptiveMember).
+		Unless(onlyFollowed, excuse.FaultyLeader).
+		Perhaps(followed || len(faulty) > 0 && !view.hasTerms, excuse.FaultyLeader).
+		Unless(view.termsRose && campaigned, excuse.DisruptiveMember).
+		Perhaps(view.termsRose && len(faulty) > 0, excuse.DisruptiveMember).
 		Unless(view.termsRose && during.to-during.from < unluckyElections*h.Meta.ElectionTimeout, excuse.SplitVotes).
 		Unless(view.revisionsRose, excuse.Overloaded).
 		Unless(view.busy && !view.hasRevisions && !view.hasTerms && !refused, excuse.BusyMember).
@@ -266,6 +273,15 @@ func (j *stallJudge) clusterFinding(majority []history.NodeID, series []failure)
 		Unless(indirect(&h.Meta) && (view.looksLed(majority) || !j.leadersKnown), excuse.ClientOrProxy).
 		Unless(j.lateness.during(during), excuse.BusyMachine)
 	return excuse.UnlessMachineRanOut(h, found)
+}
+
+// missesHeartbeats reports whether a fault made a member's election timer expire although there was a leader: it cut or delayed the
+// member's messages, or changed its clock.
+func missesHeartbeats(h *history.History, node history.NodeID, during period) bool {
+	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
+		struck := f.TookEffect && slices.Contains(f.Nodes, node) && verdict.Active(&f, during.from, during.to)
+		return struck && f.Does(history.CutsLinks, history.Isolates, history.Splits, history.HoldsBack, history.Slows, history.ShiftsClock)
+	})
 }
 
 func describeStall(h *history.History, what string, majority []history.NodeID, during period) string {

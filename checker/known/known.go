@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
@@ -23,14 +24,14 @@ type Bug struct {
 	Findings []Finding // what shows the bug, beside a crash; any one of them is enough
 	// Needs is what a run must have had for the bug to happen; nil = nothing special.
 	Needs *Need
-	// Unmistakable means that nothing else is known to cause these findings in affected releases. They don't count as
-	// violations then, because otherwise they would hide new bugs. Findings of other bugs are only compared with it.
+	// Unmistakable means that nothing else is known to cause these findings in affected releases. Ordinary scenarios run into
+	// such a bug, so a hunt of such a release accepts it. Findings of other bugs are only compared with it.
 	Unmistakable bool
-	// Certain means the same, but the findings stay violations, because only a scenario that aims at the bug runs into it.
+	// Certain means the same, but a hunt only accepts its Forms, because only a scenario that aims at the bug runs into it.
 	Certain bool
 	// Logged is a part of the last words of a member that crashes because of the bug, or of its stack; "" = it doesn't crash.
 	Logged string
-	// Harmless are further findings of the bug that break no safety promise. They don't count as violations.
+	// Harmless are further findings of the bug that break no safety promise.
 	Harmless []Finding
 	// Repair is a release that repairs the members' data, so that an upgrade succeeds if it comes first; "" = the bug isn't one of upgrades.
 	Repair   string
@@ -169,6 +170,12 @@ func Of(m *history.Meta) []*Bug {
 		return nil
 	}
 	return slices.DeleteFunc(Reported(), func(b *Bug) bool { return !b.Affects(m.Release()) })
+}
+
+// MisordersProgress reports whether a request for a watch's progress provokes a known bug of the system that a history is from.
+func MisordersProgress(m *history.Meta) bool {
+	overtaken := &verdict.Finding{Check: "watch", Kind: broken.BehindBookmark}
+	return slices.ContainsFunc(Of(m), func(b *Bug) bool { return among(b.Findings, overtaken) })
 }
 
 // Find returns the bug with this ID, with or without "etcd" before it.

@@ -76,8 +76,6 @@ func recognized(t *testing.T, text string, f verdict.Finding) string {
 	}
 	f.Node, f.At = "n1", 5*time.Second
 	switch m := Recognize(h, &f); {
-	case SetAside(h, &f) != nil:
-		return "set aside " + m.Is.ID()
 	case m.Is != nil:
 		return "is " + m.Is.ID()
 	case m.LooksLike != nil:
@@ -120,16 +118,16 @@ func TestRecognize(t *testing.T) {
 		{"of a single member", "meta target=etcd version=3.5.4 nodes=(n1)\n" + kill, diverged, "14370"},
 		{"in a release with the fixes", etcd("3.7.4") + kill, diverged, ""},
 
-		{"an unmistakable symptom", etcd("3.5.7"), overtaken, "set aside 15220"},
+		{"an unmistakable symptom", etcd("3.5.7"), overtaken, "is 15220"},
 		{"after its fix", etcd("3.5.8"), overtaken, ""},
-		{"in a container", `meta target=mine version="image 0123456789ab" features=21 etcd=3.5.7`, overtaken, "set aside 15220"},
+		{"in a container", `meta target=mine version="image 0123456789ab" features=21 etcd=3.5.7`, overtaken, "is 15220"},
 		{"in a mix of releases", `meta target=mine features=21 etcd="3.5.7 and 3.5.8"`, overtaken, ""},
 		{"in a target file's store that wasn't asked", "meta target=etcd version=3.5.7 features=21 traits=(described)", overtaken, ""},
 		{"in another store", "meta target=memkv version=3.5.7", overtaken, ""},
 
 		{"a stalled leader revokes leases", etcd("3.5.12") + stall, revoked, "is 15247"},
 		{"the fix", etcd("3.5.15") + pause, revoked, ""},
-		{"the fix is undone for pauses", etcd("3.7.4") + pause, revoked, "set aside 12528"},
+		{"the fix is undone for pauses", etcd("3.7.4") + pause, revoked, "is 12528"},
 		{"but not for stalled disks", etcd("3.7.4") + stall, revoked, "looks like 12528"},
 		{"another member was paused", etcd("3.7.4") + fault("pause", "n2", "freezes"), revoked, "looks like 12528"},
 

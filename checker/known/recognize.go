@@ -42,13 +42,13 @@ func Recognize(h *history.History, f *verdict.Finding) (m Match) {
 	return m
 }
 
-// SetAside returns the bug that a finding is, if its findings don't count as violations; otherwise nil.
-func SetAside(h *history.History, f *verdict.Finding) *Bug {
-	if b := Recognize(h, f).Is; b != nil && (b.Unmistakable || among(b.Harmless, f)) {
-		return b
-	}
-	return nil
-}
+// SetAside returns nil.
+//
+// Deprecated: The findings of all known bugs are violations. Use Recognize to name the bug.
+func SetAside(*history.History, *verdict.Finding) *Bug { return nil }
+
+// LeadsOn reports whether a finding of the bug can cause further ones of the same check.
+func (b *Bug) LeadsOn(f *verdict.Finding) bool { return b.Certain && !among(b.Harmless, f) }
 
 // fits reports whether the bug can cause a finding. evidence is "" unless no other bug is known to.
 func (b *Bug) fits(f *verdict.Finding) (evidence string, fits bool) {

@@ -74,7 +74,8 @@ func (t *tenancy) judgeExists(op *history.Op, l *lease) {
 func (t *tenancy) judgeRevoked(op *history.Op, l *lease) {
 	behind := slices.ContainsFunc(t.History.Faults, func(f history.Fault) bool { return f.Start <= op.Return && verdict.FaultEnd(f) >= l.ended.Call })
 	seen := absence{at: op.Return, term: l.ended.Result.Header.Term}
-	found := verdict.OfOps(broken.RenewedAfterRevoke, op.ID, l.ended.ID).Unless(behind || t.inDoubt(op, seen), excuse.DeposedLeader)
+	found := verdict.OfOps(broken.RenewedAfterRevoke, op.ID, l.ended.ID).Perhaps(behind, excuse.DeposedLeader)
+	found = t.deposed(op, seen).plead(found, excuse.DeposedLeader)
 	why := fmt.Sprintf("op %d was told at %s that lease %x has %d s left, although its revocation was acknowledged at %s",
 		op.ID, t.History.When(op.Return), uint64(op.Request.Lease), op.Result.TTL, t.History.When(l.ended.Return))
 	t.Fail(found, why, []history.Op{*l.ended, *op})
@@ -94,7 +95,8 @@ func (t *tenancy) judgeRemaining(ctx context.Context, op *history.Op, l *lease) 
 		return
 	}
 	if due, bounded := t.expiresBy(l, op.Return); bounded && left > 0 && op.Call+left > due+time.Second {
-		found := e.found.Unless(t.inDoubt(op, e.seen), excuse.DeposedLeader).Unless(t.changedClock(l.grant, op.Return) != nil, excuse.LeaderClock)
+		_, changed := t.changedClock(l.grant, op.Return)
+		found := changed.plead(t.deposed(op, e.seen).plead(e.found, excuse.DeposedLeader), excuse.LeaderClock)
 		t.Fail(found, fmt.Sprintf("%s, but lease %x expires by %s", e.sign, uint64(e.lease), t.History.When(due)), []history.Op{*l.grant, *op})
 	}
 }

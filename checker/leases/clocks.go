@@ -2,7 +2,6 @@ package leases
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
@@ -10,24 +9,37 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// changedClock returns a fault that changed a leader's clock between a promise and a later moment; nil if there is none, or if the limits say
-// that lifetimes count all the same.
-func (t *tenancy) changedClock(promise *history.Op, until time.Duration) *history.Fault {
+// changedClock returns the fault with the best support for having changed a leader's clock between a promise and a later moment; nil if
+// there is none, or if the limits say that lifetimes count all the same.
+func (t *tenancy) changedClock(promise *history.Op, until time.Duration) (fault *history.Fault, best support) {
 	for i := range t.History.Faults {
 		f := &t.History.Faults[i]
-		overlaps := verdict.Active(f, promise.Call, until) && f.MayDo(history.ShiftsClock)
-		if overlaps && !t.w.Limits.Lifetimes && (len(f.Nodes) == 0 || t.mayLeadSince(f.Nodes, promise.Result.Header.Term, until)) {
-			return f
+		if t.w.Limits.Lifetimes || !verdict.Active(f, promise.Call, until) || !f.MayDo(history.ShiftsClock) {
+			continue
+		}
+		s := suggested
+		if len(f.Nodes) > 0 {
+			s = t.ledSince(f, promise.Result.Header.Term, until)
+		}
+		if !f.Does(history.ShiftsClock) {
+			s = min(s, suggested)
+		}
+		if s > best {
+			fault, best = f, s
 		}
 	}
-	return nil
+	return fault, best
 }
 
-// mayLeadSince reports whether one of the nodes may have led in a term or in a later one, until a moment.
-func (t *tenancy) mayLeadSince(nodes []history.NodeID, term uint64, until time.Duration) bool {
-	return t.mayLead(nodes, term, until) || slices.ContainsFunc(t.terms.risen(), func(s termSeen) bool {
-		return s.term > term && s.at <= until && t.mayLead(nodes, s.term, until)
-	})
+// ledSince returns the support for a target of a fault having led in a term or in a later one, until a moment.
+func (t *tenancy) ledSince(fault *history.Fault, term uint64, until time.Duration) support {
+	best := t.led(fault, term, until)
+	for _, s := range t.terms.risen() {
+		if s.term > term && s.at <= until {
+			best = max(best, t.led(fault, s.term, until))
+		}
+	}
+	return best
 }
 
 // hurried are leases that ended early because a fault had changed the leader's clock.

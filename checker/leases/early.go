@@ -23,28 +23,36 @@ type early struct {
 	// unordered says that the sign is a leader's own answer, which didn't go through Raft.
 	unordered bool
 
-	promise  promise // that it breaks
-	doubtful bool    // the promise or the sign may have come from a member that no longer led
+	promise promise // that it breaks
+	deposed support // for the promise or the sign having come from a member that no longer led
 }
 
 // judgeEarly reports a sign that breaks a promise, and returns whether it does. Of several promises, it takes the one with the fewest excuses.
 func (t *tenancy) judgeEarly(ctx context.Context, l *lease, e early) (broken bool) {
 	var clock *history.Fault
+	var hurried support
 	for _, p := range l.promises {
 		if p.op.Return > e.seen.since() || e.ends >= p.until-margin(p.until-p.op.Call) {
 			continue
 		}
-		// A grant goes through Raft, so it holds whoever leads.
-		doubtful := p.op.Request.Kind != history.Grant && t.inDoubt(p.op, e.seen) || e.unordered && t.inDoubt(e.seen.op, e.seen)
-		changed := t.changedClock(p.op, e.seen.at)
-		if !broken || e.doubtful || clock != nil && changed == nil && !doubtful {
-			broken, e.promise, e.doubtful, clock = true, p, doubtful, changed
+		var deposed support
+		if p.op.Request.Kind != history.Grant { // a grant goes through Raft, so it holds whoever leads
+			deposed = t.deposed(p.op, e.seen)
+		}
+		if e.unordered {
+			deposed = max(deposed, t.deposed(e.seen.op, e.seen))
+		}
+		fault, changed := t.changedClock(p.op, e.seen.at)
+		weaker, asWeak := max(deposed, changed) < max(e.deposed, hurried), max(deposed, changed) == max(e.deposed, hurried)
+		if !broken || weaker || asWeak && e.deposed != unsupported {
+			broken, e.promise, e.deposed, clock, hurried = true, p, deposed, fault, changed
 		}
 	}
 	if !broken {
 		return false
 	}
-	if clock != nil && t.Excused(e.found.Pleading(excuse.LeaderClock, ""), "") {
+	e.found = hurried.plead(e.found, excuse.LeaderClock)
+	if hurried == proven && t.Excused(e.found, "") {
 		t.hurried.add(l, e, clock)
 		return true
 	}

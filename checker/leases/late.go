@@ -81,8 +81,9 @@ func (t *tenancy) judgeLate(op *history.Op, kv *history.KV) {
 	l.late = true
 	why := fmt.Sprintf("op %d still saw %s %s after its lease %x should have expired, with no keep-alive, fault, or election in that time",
 		op.ID, kv.Key, certificate.Ago(op.Call-due), uint64(kv.Lease))
-	found := verdict.OfOps(broken.NeverExpired, op.ID, l.grant.ID).About(kv.Key).
-		Unless(t.changedClock(l.grant, op.Return) != nil, excuse.LeaderClock).Unless(t.changedDate(l.grant.Call, op.Return), excuse.LeaseByDate)
+	_, changed := t.changedClock(l.grant, op.Return)
+	found := changed.plead(verdict.OfOps(broken.NeverExpired, op.ID, l.grant.ID).About(kv.Key), excuse.LeaderClock).
+		Unless(t.changedDate(l.grant.Call, op.Return), excuse.LeaseByDate)
 	t.Fail(found, why, []history.Op{*l.grant, *op})
 }
 

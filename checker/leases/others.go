@@ -49,7 +49,7 @@ func (o *others) judge(ctx context.Context, t *tenancy, e early) {
 		return
 	}
 	if !t.w.Last && t.History.MayHaveOtherClients() {
-		if !t.Excused(e.found.Unless(e.doubtful, excuse.DeposedLeader), "") {
+		if !t.Excused(e.deposed.plead(e.found, excuse.DeposedLeader), e.why(t.History)) {
 			o.unjudged++
 		}
 		return
@@ -64,10 +64,10 @@ func (o *others) judge(ctx context.Context, t *tenancy, e early) {
 	var notes []string
 	// A keep-alive's answer has a term from before it was passed on, so the promise is of this term's leader, or of a later one.
 	if end := o.ends[e.lease]; end.oldLeader != "" && end.term == e.promise.op.Result.Header.Term && other == "" && !e.unordered {
-		found.Kind, found.Node, e.doubtful = broken.VanishedByOldLeader, end.oldLeader, false
+		found.Kind, found.Node, e.deposed = broken.VanishedByOldLeader, end.oldLeader, unsupported
 		notes = []string{fmt.Sprintf("entry %d of the log revokes the lease in term %d, at the request of %s, which had led before", end.index, end.term, end.oldLeader)}
 	}
-	if found = found.Unless(e.doubtful, excuse.DeposedLeader); other != "" {
+	if found = e.deposed.plead(found, excuse.DeposedLeader); other != "" {
 		found = found.Pleading(excuse.OtherRevoker, fmt.Sprintf("another client may have revoked lease %x: %s. %s", uint64(e.lease), other, why))
 	}
 	if c := t.Fail(found, why, e.ops, notes...).During(t.History, e.promise.op.Call, e.seen.at); e.table != nil {
@@ -81,7 +81,7 @@ const postponedLimit = 1 << 10
 
 // postpone keeps an early end for the last step, and reports whether there was room. Doubtful ones leave room for the others.
 func (o *others) postpone(e early) bool {
-	if len(o.postponed) >= postponedLimit || e.doubtful && len(o.postponed) >= postponedLimit/2 {
+	if len(o.postponed) >= postponedLimit || e.deposed != unsupported && len(o.postponed) >= postponedLimit/2 {
 		return false
 	}
 	if e.table != nil {

@@ -176,7 +176,7 @@ func (c *compacting) end(ctx context.Context, s *history.Stream, lim verdict.Lim
 		}
 		refused := excuse.Compacted(verdict.Finding{Check: "linearizable", Kind: broken.Compaction}, others, refusedBelow(&op.Request))
 		if e, _ := excuse.For(h, &refused, lim); e != nil {
-			e.Count(&c.excused, 1)
+			c.excuse(e, why)
 		} else {
 			c.find(why, op)
 		}
@@ -185,6 +185,14 @@ func (c *compacting) end(ctx context.Context, s *history.Stream, lim verdict.Lim
 		c.found[i].Of, c.found[i].Context = s.Ops, verdict.Around(h, c.found[i].Ops)
 	}
 	return c.found, nil
+}
+
+// excuse counts an excused refusal, and keeps the first reason for which the check can't pass.
+func (c *compacting) excuse(e *excuse.Excuse, why string) {
+	e.Count(&c.excused, 1)
+	if !e.Passes() && c.excused.Doubt == "" {
+		c.excused.Doubt, c.excused.Why = e.Name, e.Explain(why)
+	}
 }
 
 // note says how much was judged; "" if nothing was refused.
@@ -202,7 +210,7 @@ func (c *compacting) note() string {
 // compactions adds what is wrong with the refusals because of compaction.
 func (l *linear) compactions(ctx context.Context, c *compacting) {
 	found, err := c.end(ctx, l.stream, l.lim)
-	l.excused = c.excused.Excused
+	l.excused = c.excused
 	if !l.read(ctx, err) {
 		l.certified = false
 	}

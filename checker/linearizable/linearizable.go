@@ -122,7 +122,7 @@ type linear struct {
 	skipped   int      // how many have no counterexample, because there were enough others
 	bugs      []string
 	notes     []string
-	excused   []verdict.Excused
+	excused   verdict.Result           // the excuses that were used, and the Doubt and Why of one that doesn't pass
 	refuted   []verdict.Counterexample // violations that are certain, in the order in which they were found
 	err       error                    // of reading the stream
 }
@@ -160,7 +160,7 @@ func (l *linear) read(ctx context.Context, err error) bool {
 
 // result is the verdict: any violation; else anything undecided; else a pass.
 func (l *linear) result() verdict.Result {
-	res := verdict.Result{Verdict: verdict.Pass, Ops: l.ops, Keys: l.rules.Keys(), Details: l.notes, Excused: l.excused}
+	res := verdict.Result{Verdict: verdict.Pass, Ops: l.ops, Keys: l.rules.Keys(), Details: l.notes, Excused: l.excused.Excused}
 	for i := range l.refuted {
 		c := &l.refuted[i]
 		c.Finding.Check = "linearizable"
@@ -186,6 +186,8 @@ func (l *linear) result() verdict.Result {
 		res.Verdict, res.Bug, res.Why = verdict.Unknown, l.bugs[0], "the checker's own result failed verification"
 	case len(l.refuted) > 0:
 		res.Verdict, res.Why = verdict.Fail, verdict.FirstOf(l.refuted[0].Why, len(l.refuted))
+	case l.excused.Doubt != "":
+		res.Verdict, res.Doubt, res.Why = verdict.Unknown, l.excused.Doubt, l.excused.Why
 	case l.certified:
 		res.Why = what + ": the revisions define a linearization, which was verified against every response"
 	case len(l.undecided) > 0:

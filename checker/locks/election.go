@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -173,7 +172,7 @@ func (e *election) neverOldest(op *history.Op, mine, older life) {
 		e.Fail(verdict.OfOps(broken.WonTooEarly, op.ID), fmt.Sprintf("op %d won with %s, while an older candidate existed: %s", op.ID, mine, older), e.x.with(older, op))
 		return
 	}
-	found := verdict.OfOps(broken.WonWithoutKey, op.ID).Unless(clockShifted(e.History, op), excuse.ClockEndedSession)
+	found := verdict.OfOps(broken.WonWithoutKey, op.ID)
 	why := fmt.Sprintf("op %d was told that it leads %s, but its key had been deleted at revision %d, while it waited behind %s; the next candidate may lead at the same time",
 		op.ID, op.Request.Key, mine.deleted, older)
 	e.Fail(found, why, e.x.with(older, op), afterCampaign)
@@ -181,13 +180,6 @@ func (e *election) neverOldest(op *history.Op, mine, older life) {
 
 // afterCampaign is what a program must do about won-without-key.
 const afterCampaign = "to be safe, cancel a campaign when its session ends, check after winning that the key still exists, and make every write depend on the key's create revision"
-
-// clockShifted reports whether a fault changed a member's clock while an operation was under way, or just before.
-func clockShifted(h *history.History, op *history.Op) bool {
-	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		return f.Does(history.ShiftsClock) && verdict.Active(&f, op.Call-time.Second, op.Return)
-	})
-}
 
 // proclaimed: at the revision of an acknowledged proclamation its key leads, and no newer candidate had an earlier answer that
 // it had won.

@@ -88,25 +88,3 @@ func twoLeaders(f *check.Findings, kind string, a, b lead) *verdict.Counterexamp
 	why := fmt.Sprintf("%s became leader of term %d at %s, and %s did at %s", a.node, a.Term, f.History.When(a.At), b.node, f.History.When(b.At))
 	return f.Fail(verdict.OfMember(kind, b.node, max(a.At, b.At)), why, nil)
 }
-
-// termsNeverBack compares a member's word with its last one in the same life of its process: what a status calls the
-// term is that of the last entry applied, which starts again with a restart.
-func termsNeverBack(f *check.Findings) (judged int) {
-	last := map[history.NodeID]history.Status{}
-	for _, s := range f.History.Statuses {
-		if !s.Up {
-			delete(last, s.Node)
-		}
-		if !s.Up || s.Term == 0 {
-			continue
-		}
-		judged++
-		if before, ok := last[s.Node]; ok && s.Term < before.Term && s.Member == before.Member {
-			f.Fail(verdict.OfMember(broken.ReportedTermWentBack, s.Node, s.At).Since(before.At),
-				fmt.Sprintf("%s was in term %d at %s and in term %d at %s", s.Node, before.Term, f.History.When(before.At), s.Term, f.History.When(s.At)),
-				nil).Show(statusesOf(f.History, s.Node, s.At)).During(f.History, before.At, s.At)
-		}
-		last[s.Node] = s
-	}
-	return judged
-}

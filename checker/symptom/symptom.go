@@ -25,7 +25,7 @@ type Symptom struct {
 	Rule         string   `json:"rule,omitempty"`         // that the store broke
 	Consequences []string `json:"consequences,omitempty"` // titles of the other anomalies
 	Log          []string `json:"log,omitempty"`          // the last lines of a member that crashed, or the goroutines of one that is stuck
-	// SetAside says that this is a known bug that doesn't count as a violation.
+	// Deprecated: SetAside is only true in the hunts of earlier releases, because every known bug is a violation. Use Known.
 	SetAside bool `json:"set_aside,omitempty"`
 
 	// Needs are the kinds of faults and the unusual operations that may have caused it: "crash", "outlast".
@@ -56,7 +56,7 @@ type Sighting struct {
 	Name, Why string // of its counterexample
 	// Fits are the known bugs that could have caused it in this run, whether or not the release has them.
 	Fits []*known.Bug
-	// SetAside says that it is a known bug which the check didn't count as a violation.
+	// Deprecated: SetAside is never true, because every known bug is a violation.
 	SetAside bool
 
 	anomaly checker.Anomaly
@@ -101,7 +101,7 @@ func Of(h *history.History, results []verdict.Result) (causes []Symptom) {
 		}
 		causes = append(causes, s)
 	}
-	// What is set aside or known comes last, because the first symptom names the run.
+	// What is known comes last, because the first symptom names the run.
 	slices.SortStableFunc(causes, func(a, b Symptom) int { return cmp.Compare(a.familiarity(), b.familiarity()) })
 	return causes
 }
@@ -131,10 +131,7 @@ func (s *Sighting) mayFollowUndated(other Sighting) bool {
 }
 
 func (s *Symptom) familiarity() int {
-	switch {
-	case s.SetAside:
-		return 2
-	case s.Lead.apart() != nil:
+	if s.Lead.apart() != nil {
 		return 1
 	}
 	return 0
@@ -148,13 +145,6 @@ func sightings(h *history.History, results []verdict.Result) (all []Sighting) {
 		}
 		if r.Verdict == verdict.Fail && len(r.Counterexample) == 0 {
 			all = append(all, sighting(h, (&verdict.Counterexample{}).FindingOf(r.Checker), "", r.Why))
-		}
-		for _, aside := range r.Known {
-			if bug, ok := known.Find(aside.Bug); ok && bug.Unmistakable {
-				s := Sighting{Finding: verdict.Of(""), Why: bug.Title, Fits: []*known.Bug{bug}, SetAside: true}
-				s.Check, s.match = r.Checker, known.Match{Is: bug, Evidence: known.Distinctive}
-				all = append(all, s)
-			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Sighting) int { return cmp.Compare(a.At, b.At) })
@@ -198,7 +188,7 @@ func (s *Sighting) explains(later *Sighting) bool {
 	case later.apart() != nil:
 		return later.apart() == bug
 	case bug != nil:
-		return bug.Certain && later.Check == s.Check
+		return bug.LeadsOn(&s.Finding) && later.Check == s.Check
 	case s.Crash != nil || later.Crash != nil: // on the disks of power cuts, which don't affect each other
 		return s.Crash != nil && later.Crash != nil && s.Crash.Signature == later.Crash.Signature
 	}
@@ -227,8 +217,7 @@ func describe(h *history.History, results []verdict.Result, group []Sighting) Sy
 	lead := leadOf(results, group, named)
 	s := Symptom{
 		Identity: identityOf(named), Check: lead.Check, First: lead.Why, Rule: lead.anomaly.Rule, Log: lead.Log,
-		SetAside: first.SetAside || first.apart() != nil && first.apart().Unmistakable, Needs: needs(h, first),
-		Had: circumstances(h, first, named), Sightings: group, Lead: lead,
+		Needs: needs(h, first), Had: circumstances(h, first, named), Sightings: group, Lead: lead,
 	}
 	for _, other := range group {
 		if title := other.anomaly.Title; title != named.anomaly.Title && !slices.Contains(s.Consequences, title) {

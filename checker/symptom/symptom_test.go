@@ -47,7 +47,7 @@ func run(parts ...string) *history.History {
 }
 
 func TestOf(t *testing.T) {
-	bookmarks := verdict.Result{Checker: "watch", Verdict: verdict.Pass, Known: []verdict.KnownBug{{Bug: "etcd 15220"}}}
+	bookmarks := found("watch", "behind-bookmark", 1)
 	deletion := func(f *verdict.Finding) { f.Variant = verdict.OfDeletion }
 	for _, c := range []struct {
 		story  string
@@ -81,9 +81,9 @@ func TestOf(t *testing.T) {
 			"Missed watch event (a deletion): unreliable happened []",
 		},
 		{
-			"a known bug with a symptom of its own hides nothing, and nothing hides it", run(),
+			"a known bug with a symptom of its own hides nothing, and nothing hides it", release("3.5.7", run()),
 			[]verdict.Result{bookmarks, found("linearizable", "stale", 5)},
-			"Stale read: stale happened []; A bookmark that the client requested overtakes events: a bookmark that the client requested overtakes events []",
+			"Stale read: stale happened []; A bookmark that the client requested overtakes events: behind-bookmark happened []",
 		},
 		{
 			"a crash is named by its last words", run("kill"),
@@ -236,4 +236,10 @@ func TestHarm(t *testing.T) {
 			t.Errorf("case %d: got %d, want %d", i, got, c.want)
 		}
 	}
+}
+
+// release returns a history as one of another etcd release.
+func release(version string, h *history.History) *history.History {
+	h.Meta.Target, h.Meta.Version = "etcd", version
+	return h
 }

@@ -54,6 +54,7 @@ type Crash struct {
 type Plea struct {
 	Excuse string // its name
 	Why    string // a sentence about this case, for an excuse that leaves the verdict unknown; "" = the table's reason will do
+	Guess  bool   // the check has seen signs of the circumstances, but no proof
 }
 
 // Of returns a finding about no operation or member in particular.
@@ -104,8 +105,26 @@ func (f Finding) Unless(given bool, excuse string) Finding {
 
 // Pleading returns the finding with a plea for an excuse, and a sentence about this case.
 func (f Finding) Pleading(excuse, why string) Finding {
-	f.Pleas = append(slices.Clip(f.Pleas), Plea{excuse, why})
+	f.Pleas = append(slices.Clip(f.Pleas), Plea{Excuse: excuse, Why: why})
 	return f
+}
+
+// Perhaps returns the finding with a plea for an excuse, if there are signs of its circumstances. That makes the excuse a guess.
+func (f Finding) Perhaps(suggested bool, excuse string) Finding {
+	if suggested {
+		f.Pleas = append(slices.Clip(f.Pleas), Plea{Excuse: excuse, Guess: true})
+	}
+	return f
+}
+
+// PleaFor returns the strongest plea for an excuse, or false if there is none.
+func (f *Finding) PleaFor(excuse string) (strongest Plea, found bool) {
+	for _, p := range f.Pleas {
+		if p.Excuse == excuse && (!found || strongest.Guess) {
+			strongest, found = p, true
+		}
+	}
+	return strongest, found
 }
 
 // Accuses reports whether an operation is the one with the wrong answer.

@@ -22,7 +22,7 @@ type Limits struct {
 	Timeout     time.Duration // per checker
 	MemoryBytes uint64        // of the process's heap
 	NoEvidence  bool          // judge without the members' files
-	Strict      bool          // use no excuse that rests on a guess, such as a known bug
+	Strict      bool          // report a violation where only a guess would excuse it, and a member that is stuck in its join
 	Lifetimes   bool          // count leases that end early as violations, even if a fault changed the leader's clock
 	Porcupine   string        // its part in the check of linearizability: "also" or "only"; otherwise, it only confirms counterexamples
 	BriefPauses bool          // the scenario adds no delays to those that a simulation's seed chooses, which last milliseconds

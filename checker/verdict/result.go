@@ -31,8 +31,10 @@ type Result struct {
 	OtherWriters bool `json:"other_writers,omitempty"`
 	// Spans are the times that the check's findings are about, for reports to mark; nil = none in particular.
 	Spans []Span `json:"spans,omitempty"`
-	// Known are bugs of the tested release that the check saw. Their findings are not violations.
+	// Known are bugs of the tested release that are among the check's findings.
 	Known []KnownBug `json:"known,omitempty"`
+	// Undecided is why a check that failed would be Unknown without its violations; "" = it would pass. It isn't stored.
+	Undecided string `json:"-"`
 	// Excused counts the broken rules that aren't violations, by their excuses.
 	Excused []Excused `json:"excused,omitempty"`
 	// Incidental says that the check was skipped because the run wasn't set up for it. That is only news to someone who has asked for the check.
@@ -65,7 +67,7 @@ func (r *Result) Excuse(why string) {
 type Excused struct {
 	Name     string `json:"name"`
 	Reason   string `json:"reason"`
-	Guess    bool   `json:"guess,omitempty"` // --strict turns it off
+	Guess    bool   `json:"guess,omitempty"` // the run doesn't prove the reason for all of the findings
 	Findings int    `json:"findings"`
 }
 
@@ -76,6 +78,7 @@ func AddExcused(all []Excused, more Excused) []Excused {
 		return slices.Insert(all, i, more)
 	}
 	all[i].Findings += more.Findings
+	all[i].Guess = all[i].Guess || more.Guess
 	return all
 }
 

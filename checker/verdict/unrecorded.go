@@ -11,9 +11,10 @@ import (
 // etcd does with --auto-compaction-retention, and so may an operator or a client whose operations were not recorded. Where
 // the members' files say how far they are compacted, that decides; where nothing says so, such a compaction is possible.
 type Unrecorded struct {
-	fault bool  // a fault compacts as far as it likes
-	known bool  // a member's files say how far it is compacted
-	upTo  int64 // the furthest that the members' files show
+	fault      bool  // a fault compacts as far as it likes
+	undeclared bool  // a fault doesn't declare its effects, so it may have compacted
+	known      bool  // a member's files say how far it is compacted
+	upTo       int64 // the furthest that the members' files show
 }
 
 // UnrecordedCompactions reads the members' files, and the faults. compactions are the operations that asked for one.
@@ -44,7 +45,8 @@ func UnrecordedCompactions(ctx context.Context, s *history.Stream, compactions [
 			o.upTo = max(o.upTo, unasked(entries, asked, logged))
 		}
 	}
-	o.fault = slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.Compacts) })
+	o.fault = slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Does(history.Compacts) })
+	o.undeclared = slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayDo(history.Compacts) })
 	return o, nil
 }
 
@@ -65,5 +67,5 @@ func unasked(entries []history.Entry, asked, logged map[int64]int) (furthest int
 // Reaches reports whether a fault or the members' files show that such a compaction may have gone as far as the revision.
 func (o Unrecorded) Reaches(rev int64) bool { return o.fault || o.upTo >= rev }
 
-// Unseen reports whether no member's files say how far the store is compacted.
-func (o Unrecorded) Unseen() bool { return !o.known }
+// Unseen reports whether no member's files say how far the store is compacted, or a fault may have compacted it unnoticed.
+func (o Unrecorded) Unseen() bool { return !o.known || o.undeclared }

@@ -327,7 +327,9 @@ func (s *stream) ended() {
 	atKept := s.w.Start == s.w.Compacted && s.w.Start > 1
 	if next := max(s.w.Start, s.rev+1, s.bookmark+1); next > s.w.Compacted || atKept {
 		idle := !atKept && max(s.w.Start, s.rev+1, s.created+1) <= s.w.Compacted // only progress notifications show that it was further
-		s.report(s.finding(broken.WronglyCompacted).Unless(idle, excuse.IdleWatch), nil, "was canceled as compacted up to revision %d, although the next revision to deliver was %d",
+		found := s.finding(broken.WronglyCompacted).Unless(idle, excuse.IdleWatch)
+		found.At = max(found.At, s.w.Closed)
+		s.report(found, nil, "was canceled as compacted up to revision %d, although the next revision to deliver was %d",
 			s.w.Compacted, next)
 		return
 	}

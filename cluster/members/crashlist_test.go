@@ -12,8 +12,10 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
 
+// judgeLog returns the verdict for a log of a run in which a partition has broken connections.
 func judgeLog(t *testing.T, log string) verdict.Verdict {
 	h := &history.History{Evidence: []history.Evidence{readLines(t, &Member{}, Reading{}, log)}}
+	h.Faults = []history.Fault{{Name: "partition", Effects: []history.Effect{history.CutsLinks}, TookEffect: true}}
 	return health.Crashes(t.Context(), h, verdict.Limits{}).Verdict
 }
 

@@ -23,11 +23,12 @@ import (
 type outcome int
 
 const (
-	dies     outcome = iota // the process crashes
-	leaves                  // it exits on purpose, which it may only do when it is removed or asked to stop
-	damaged                 // it survives a bug
-	harmless                // it survives something that isn't one
-	unclear                 // it survives, and its report can't be read
+	dies        outcome = iota // the process crashes
+	leaves                     // it exits on purpose, which it may only do when it is removed or asked to stop
+	damaged                    // it survives a bug
+	harmless                   // it survives something that isn't one
+	unclear                    // it survives, and its report can't be read
+	unexplained                // it survives an error that only a fault would explain, such as the member's removal
 )
 
 // The moments at which a member runs a program.
@@ -83,7 +84,7 @@ var runtimes = []struct {
 		{java + "Store thread", damaged, "IllegalStateException: gap"},
 		{java + "Store handled", harmless, ""},
 		{java + "Threads torn", damaged, "can't go on"},
-		{java + "Threads refused", harmless, ""},
+		{java + "Threads refused", unexplained, ""},
 	}},
 	{"node", "node", "true", []way{
 		{"node $P/store.js main", dies, "TypeError"},
@@ -211,9 +212,9 @@ func (w way) check(t *testing.T, programs string, moments ...string) {
 				return
 			}
 			want := verdict.Fail
-			if w.outcome == harmless || w.outcome == leaves && mayExit {
+			if w.outcome == harmless || w.outcome == leaves && mayExit || w.outcome == unexplained && moment == whileRemoved {
 				want = verdict.Pass
-			} else if w.outcome == unclear {
+			} else if w.outcome == unclear || w.outcome == unexplained {
 				want = verdict.Unknown
 			}
 			h := runUntil(t, s, moment)

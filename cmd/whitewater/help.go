@@ -40,7 +40,7 @@ var flagGroups = []group{
 	{"Faults", namesOf(runner.FaultFlags)},
 	{"Cluster", namesOf(runner.ClusterFlags) + "maelstrom simulate settings hosts kube namespace image pods"},
 	{"An existing cluster", "endpoints prefix allow-writes quota cacert cert key insecure-skip-tls-verify user password password-file"},
-	{"Checks", namesOf(without(runner.CheckFlags, "seed"), runner.AbortFlags) + "no-claims find-max stream allow accepted"},
+	{"Checks", namesOf(without(runner.CheckFlags, "seed"), runner.AbortFlags) + "no-claims find-max stream allow"},
 	{"Several runs", "seed repeat runs parallel until-fail budget corpus programs base same-answers tolerance"},
 	{"Output", "store keep open verbose quiet progress output color json junit markdown html bench metrics-file metrics-addr no-github"},
 }

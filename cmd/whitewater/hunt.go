@@ -62,14 +62,11 @@ func huntCommand(a *app) *cobra.Command {
 	untilFail := cmd.Flags().Bool("until-fail", false, "stop searching at the first finding, and exit once it is shrunk")
 	sameAnswers := cmd.Flags().Bool("same-answers", false, "with --base: exit 6 if a response has changed, unless --accepted lists that change")
 	acceptedFiles := cmd.Flags().StringArray("accepted", nil,
-		"file with accepted findings, which aren't shrunk and don't fail the hunt; may be repeated; none = don't accept the bugs in docs/FOUND.md")
+		"file with accepted findings, which aren't shrunk and don't fail the hunt; may be repeated; "+
+			"known = the built-in list of etcd's bugs, the default for unmodified releases; none = not even that")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *runs < 0 {
 			return usagef("--runs %d: must not be negative", *runs)
-		}
-		entries, err := acceptance.LoadAll(*acceptedFiles)
-		if err != nil {
-			return usagef("--accepted: %v", err)
 		}
 		if slices.Contains(*r.out.allow, "claim") {
 			return usagef("--allow claim would have no effect: a hunt has no claims")
@@ -87,8 +84,8 @@ func huntCommand(a *app) *cobra.Command {
 		}
 		r.UsesWorkers = spread.on()
 		call := &huntCall{
-			running: r, cmd: cmd, search: search, spread: spread, programs: programs, baseName: *baseName, budget: *budget,
-			options: hunt.Options{Runs: *runs, UntilFail: *untilFail, SameAnswers: *sameAnswers, Accepted: entries, AllowUnknown: allowUnknown},
+			running: r, cmd: cmd, search: search, spread: spread, programs: programs, baseName: *baseName, budget: *budget, accepted: *acceptedFiles,
+			options: hunt.Options{Runs: *runs, UntilFail: *untilFail, SameAnswers: *sameAnswers, AllowUnknown: allowUnknown},
 		}
 		quiet := *r.quiet // a hunt silences its runs
 		err = a.hunt(call, cmd.Flags().Changed(simulateFlag))
@@ -112,6 +109,7 @@ type huntCall struct {
 	programs string
 	baseName string
 	budget   time.Duration
+	accepted []string     // the values of --accepted
 	options  hunt.Options // those that flags set directly, and the seed of a traced hunt that was given up
 
 	untraceable string // why the command has given up its traced hunt; "" = it hasn't
@@ -129,6 +127,9 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 	}
 	if call.baseName != "" {
 		basebuild.UseCheckout(&base.Target)
+	}
+	if call.options.Accepted, err = acceptedInHunt(base, call.accepted); err != nil {
+		return usagef("--accepted: %v", err)
 	}
 	machines, err := call.spread.spec(call.cmd, base.Target.Name)
 	if err != nil {
@@ -168,6 +169,17 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 		opts.SideBySide, opts.UntilUntraceable = c.Admits != nil, !chosen && change == nil
 		return a.conductHunt(ctx, call, c, opts)
 	})
+}
+
+// acceptedInHunt returns the entries for a hunt. It asks for new bugs, so the built-in list applies to an unmodified release of etcd. Any
+// other build may have fixed such a bug, or have a new one that looks the same, so only its user can decide.
+func acceptedInHunt(base *scenarios.Scenario, files []string) ([]acceptance.Entry, error) {
+	files = slices.Concat(base.Accepted, files)
+	base.Accepted = nil // the hunt has to see these findings to count them
+	if base.Target.Binary == "" && traits.Of(base.Target.Name).Has(traits.EtcdServer) {
+		return acceptance.LoadAll(files)
+	}
+	return acceptance.LoadNamed(files)
 }
 
 // conductHunt carries out a hunt, and presents it.

@@ -101,6 +101,9 @@ func (r *Runner) Check(ctx context.Context, req Request) (*Checked, error) {
 	if err := r.change(&req, c); err != nil {
 		return nil, err
 	}
+	if err := resolveAccepted(s); err != nil {
+		return nil, failure.Usage(fmt.Errorf("accepted: %w", err))
+	}
 	if err := r.fit(ctx, &req, c, &written); err != nil {
 		return nil, err
 	}

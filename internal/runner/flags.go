@@ -127,6 +127,8 @@ var CheckFlags = []Flag{
 	{Name: "power-cuts", Path: "checker.power-cuts"},
 	{Name: "porcupine", Path: "checker.porcupine"},
 	{Name: "strict", Path: "checker.strict"},
+	{Name: "accepted", Path: "accepted", Form: "file", set: addAccepted,
+		Doc: "file with accepted findings, which don't fail the run; may be repeated; known = the built-in list of etcd's bugs"},
 	{Name: "lifetimes", Path: "checker.lifetimes"},
 	{Name: "claim", Path: "claims", Form: "claim", set: addClaim,
 		Doc: "metric threshold to check, such as 'read.p99{quiet} < 25ms', in addition to the scenario's; may be repeated"},

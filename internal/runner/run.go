@@ -85,7 +85,7 @@ func (ready *Ready) judge(ctx context.Context, recorded *harness.Recorded, w Wat
 	if ready.Schedule == nil {
 		untested = undrawn(ready.Scenario, recorded.Schedule)
 	}
-	options := w.Recorded(recorded, untested.Entries())
+	options := Accepting(ready.Scenario, w.Recorded(recorded, untested.Entries()))
 	sum, err := harness.Judge(winddown.Context(ctx), recorded, ready.Scenario, ready.runner.Keep, options)
 	if err == nil && (len(sum.Symptoms) > 0 || ready.Scenario.IsFinding()) {
 		sum.Build = ready.identify(recorded)

@@ -3,6 +3,7 @@ package runner
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // Apply sets the flag's field. Claims, stages, faults at fixed times, and the server's flags are added to the scenario's.
@@ -38,6 +40,33 @@ func addArg(s *scenarios.Scenario, text string) error {
 
 func addSource(s *scenarios.Scenario, path string) error {
 	s.Target.From = append(s.Target.From, path)
+	return nil
+}
+
+// addAccepted adds a file of accepted findings, by a path that also works in a stored scenario. None discards the scenario's own files.
+func addAccepted(s *scenarios.Scenario, path string) error {
+	if path == accepted.None {
+		s.Accepted = nil
+		return nil
+	}
+	s.Accepted = append(s.Accepted, path)
+	return resolveAccepted(s)
+}
+
+// resolveAccepted checks a scenario's files of accepted findings, and makes their paths absolute.
+func resolveAccepted(s *scenarios.Scenario) (err error) {
+	s.Accepted = slices.Clone(s.Accepted)
+	for i, path := range s.Accepted {
+		if path == accepted.Known || path == accepted.None {
+			continue
+		}
+		if _, err := accepted.Load(path); err != nil {
+			return err
+		}
+		if s.Accepted[i], err = filepath.Abs(path); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 

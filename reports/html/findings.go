@@ -28,7 +28,8 @@ type Finding struct {
 	Consequences []string
 	Known        *verdict.KnownBug
 	Evidence     string // for Known
-	SetAside     bool   // it doesn't count as a violation
+	// Deprecated: SetAside isn't read, because every known bug is a violation.
+	SetAside bool
 
 	Steps []story.Step // that led to it; nil = its run wasn't simulated, or is gone
 	Cause *cause.Cause // nil = it hasn't been explained
@@ -96,7 +97,7 @@ func WriteFindings(w io.Writer, all Findings, folder string) error {
 		switch {
 		case f.Status == "gone":
 			row.Result = "pass"
-		case f.Status == "not seen again" || f.SetAside:
+		case f.Status == "not seen again":
 			row.Result = "unknown"
 			if page.Tone == "good" {
 				page.Tone = "open"

@@ -246,11 +246,11 @@ func (s *Summary) reason(h *history.History, opts Options, f Findings) string {
 		return "passes only because of --allow: " + s.unknownReason(h, f)
 	}
 	text := spelling.Count(s.count(checker.Pass), "check") + " passed"
-	for _, bug := range s.Known {
-		text += fmt.Sprintf("; known: %s, %s", bug.Bug, bug.Status())
-	}
 	if met := len(s.Claims); met > 0 {
 		text += ", " + spelling.Count(met, "claim") + " met"
+	}
+	for _, title := range s.Accepted {
+		text += "; accepted: " + title
 	}
 	return text
 }

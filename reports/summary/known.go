@@ -2,7 +2,6 @@ package summary
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
@@ -11,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 )
 
-// knownBugs are those that the checks set aside, each once.
+// knownBugs are those that the checks found, each once.
 func knownBugs(results []checker.Result) (all []verdict.KnownBug) {
 	for _, r := range results {
 		for _, bug := range r.Known {
@@ -31,7 +30,7 @@ func excused(results []checker.Result) (all []verdict.Excused) {
 	return all
 }
 
-// Excuses lists the excuses with how often each was used: "idle-watch (2), known-bug (1)".
+// Excuses lists the excuses with how often each was used: "idle-watch (2), old-login (1)".
 func Excuses(all []verdict.Excused) string {
 	var parts []string
 	for _, e := range all {
@@ -42,10 +41,10 @@ func Excuses(all []verdict.Excused) string {
 
 // cause is the symptom that names a run with a violation; nil if there is none.
 func (s *Summary) cause() *symptom.Symptom {
-	if i := slices.IndexFunc(s.Symptoms, func(y symptom.Symptom) bool { return !y.Lead.SetAside }); i >= 0 {
-		return &s.Symptoms[i]
+	if len(s.Symptoms) == 0 {
+		return nil
 	}
-	return nil
+	return &s.Symptoms[0]
 }
 
 // suspects returns the known bugs that the violation may be, and whether it certainly is the only one of them.
@@ -66,12 +65,18 @@ func (s *Summary) suspects() (bugs []*known.Bug, certain bool) {
 	return bugs, cause.Known != nil
 }
 
-// aboutKnown says which known bugs were set aside, and which ones a violation is, may be, or only looks like.
-func (s *Summary) aboutKnown() (lines []string) {
-	for _, bug := range s.Known {
-		lines = append(lines, fmt.Sprintf("known bug %s: %s (%s). It is %s, and doesn't count as a violation here, except with --strict.",
-			bug.Bug, bug.Title, verdict.Count(bug.Findings, "finding"), bug.Status()))
+// aboutKnown says which known bugs the violation is, may be, or only looks like, and then which others the run has shown.
+func (s *Summary) aboutKnown() []string {
+	lines := s.aboutCause()
+	for i, y := range s.Symptoms {
+		if bug := y.Known; i > 0 && bug != nil {
+			lines = append(lines, fmt.Sprintf("another violation is the known bug %s, %s: %s", bug.Bug, bug.Status(), bug.Title))
+		}
 	}
+	return lines
+}
+
+func (s *Summary) aboutCause() (lines []string) {
 	if cause := s.cause(); cause != nil && cause.Resemblance() != "" {
 		lines = append(lines, "the violation "+cause.Resemblance())
 	}

@@ -42,7 +42,8 @@ type Summary struct {
 	Build string
 
 	Checks          []checker.Result
-	Known           []verdict.KnownBug // known bugs that the checks saw; they are not violations
+	Known           []verdict.KnownBug // known bugs that the checks saw, accepted or not
+	Accepted        []string           // titles of the violations that the user has accepted
 	Excused         []verdict.Excused  // by all checks together
 	Symptoms        []symptom.Symptom  // what went wrong, once for each cause
 	Claims          []claims.Judged
@@ -118,8 +119,9 @@ type Options struct {
 	Program     string   // "whitewater 0.1.0"
 	Expect      string   // "violation" inverts the verdict of the checks
 	Allow       []string
-	Chosen      []string // the checks that the user has named; one that had nothing to judge is a gap
-	Warnings    []string // sentences to be shown beside the verdict
+	Accepts     Acceptance // nil = no violation is accepted
+	Chosen      []string   // the checks that the user has named; one that had nothing to judge is a gap
+	Warnings    []string   // sentences to be shown beside the verdict
 	Claims      []claims.Claim
 	Fidelity    Fidelity
 	Environment string // why the cluster could not be run: exit code 5
@@ -219,6 +221,7 @@ func Summarise(h *history.History, results []checker.Result, opts Options) *Summ
 // Summarise builds the summary of a finished tally. It judges the tally's claims, and not those of the options.
 func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	h := t.stream.Outline
+	results, accepted := opts.Accepts.apply(t.requests.In(h), results)
 	skipped := capability.WithLines(opts.Gaps, opts.Forbidden)
 	s := &Summary{
 		Program: opts.Program, Meta: h.Meta, Expect: cmp.Or(opts.Expect, "pass"), Checks: results, Latency: t.recording,
@@ -256,7 +259,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Unavailable, s.silence = t.silences.longest, s.notable(t.silences.longest)
 	s.Story = throughputStory(s, s.Unavailable)
 	s.Counterexamples = counterexamples(results)
-	s.Known, s.Excused = knownBugs(results), excused(results)
+	s.Known, s.Accepted, s.Excused = knownBugs(results), accepted, excused(results)
 	s.judgeClaims(t, opts)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)

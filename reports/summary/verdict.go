@@ -53,7 +53,8 @@ type Document struct {
 	Checks    []CheckLine           `json:"checks"`
 	Coverage  []history.Coverage    `json:"coverage,omitempty"`
 	Porcupine *verdict.Opinion      `json:"porcupine,omitempty"` // missing if it wasn't asked
-	Known     []verdict.KnownBug    `json:"known,omitempty"`     // known bugs of the tested release; they don't count as violations
+	Known     []verdict.KnownBug    `json:"known,omitempty"`     // known bugs of the tested release that the run has shown
+	Accepted  []string              `json:"accepted,omitempty"`  // titles of the violations that the user has accepted
 	Excused   map[string]int        `json:"excused,omitempty"`   // broken rules that don't count as violations, by the names of their excuses
 	Claims    []ClaimLine           `json:"claims"`
 	Ops       map[string]OpLine     `json:"ops"`
@@ -224,7 +225,7 @@ func (s *Summary) Document() Document {
 	d := Document{
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
 		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
-		Known: s.Known, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
+		Known: s.Known, Accepted: s.Accepted, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
 		Retries: s.retries, Notes: s.notes, Errors: s.Errors[:min(len(s.Errors), storedErrors)],
 		Untested: s.Untested(), Coverage: s.Coverage(), Files: s.Files, Repro: s.Reproduce.Command, Next: s.Next(), Env: map[string]string{},

@@ -1,4 +1,4 @@
-// Package accepted has the findings that a team knows of, so that hunts spend no time on them and don't fail because of them.
+// Package accepted has the findings that a team knows of, so that runs and hunts don't fail because of them, and hunts spend no time on them.
 //
 // An entry is narrow on purpose. It only covers a run with one of its symptoms that also had everything that the bug needs. Another bug with
 // the same symptom but other needs sooner or later shows in a run that the entry doesn't cover.
@@ -37,16 +37,23 @@ type Seen struct {
 	Store, Version string
 	Settings       []string // the names of those that weren't the defaults
 	FileSystem     string
+	// Described says that a target file describes the store. Etcd is then the version of its server, if that has turned out to be etcd.
+	Described bool
+	Etcd      string
 }
 
 // Find returns the first entry that covers a symptom, or nil.
 func Find(entries []Entry, seen Seen) *Entry {
 	for i := range entries {
-		if entries[i].covers(seen) {
-			return &entries[i]
+		if e := &entries[i]; e.covers(seen) && !(seen.Described && e.IsBuiltIn()) { // even if its store is called etcd
+			return e
 		}
 	}
-	return nil
+	if seen.Etcd == "" {
+		return nil
+	}
+	// A target file's settings needn't be etcd's flags.
+	return Find(entries, Seen{Symptom: seen.Symptom, Store: "etcd", Version: seen.Etcd, FileSystem: seen.FileSystem})
 }
 
 func (e *Entry) covers(seen Seen) bool {

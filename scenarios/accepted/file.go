@@ -16,9 +16,15 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 
-// BuiltIn returns the entries for the bugs of docs/FOUND.md that current releases still have.
+// BuiltIn returns the entries for the bugs of docs/FOUND.md that current releases still have, and for the unmistakable ones of older releases.
 func BuiltIn() (entries []Entry) {
 	for _, bug := range known.All {
+		if bug.Unmistakable && len(bug.Forms) == 0 {
+			entries = append(entries, Entry{
+				Title: strings.ToUpper(bug.Title[:1]) + bug.Title[1:], Reason: "a later release fixes it", Link: FoundPage + "#known-bugs-of-etcd",
+				Store: "etcd", Symptoms: []string{knownPrefix + bug.Name()},
+			})
+		}
 		for _, form := range bug.Forms {
 			if form.Symptoms == nil {
 				form.Symptoms = []string{knownPrefix + bug.Name()}
@@ -191,10 +197,16 @@ func (e *Entry) Text(comment string) string {
 	return b.String()
 }
 
-// LoadAll returns the entries of some files, and the built-in ones unless one of the names is "none".
-func LoadAll(files []string) (entries []Entry, err error) {
+// The words that can take the place of a file's name.
+const (
+	Known = "known" // the built-in entries
+	None  = "none"  // not even those
+)
+
+// LoadNamed returns the entries of some files, and the built-in ones if one of the names is Known.
+func LoadNamed(files []string) (entries []Entry, err error) {
 	for _, file := range files {
-		if file == "none" {
+		if file == None || file == Known {
 			continue
 		}
 		more, err := Load(file)
@@ -203,8 +215,21 @@ func LoadAll(files []string) (entries []Entry, err error) {
 		}
 		entries = append(entries, more...)
 	}
-	if !slices.Contains(files, "none") {
+	if slices.Contains(files, Known) {
 		entries = append(entries, BuiltIn()...)
 	}
 	return entries, nil
+}
+
+// LoadAll is LoadNamed for a hunt of an unmodified release, which has the built-in entries unless one of the names is None.
+func LoadAll(files []string) (entries []Entry, err error) {
+	if !slices.Contains(files, None) {
+		files = append(slices.Clip(files), Known)
+	}
+	return LoadNamed(files)
+}
+
+// IsBuiltIn reports whether an entry is that of one of etcd's known bugs, and not the user's.
+func (e Entry) IsBuiltIn() bool {
+	return slices.ContainsFunc(BuiltIn(), func(own Entry) bool { return own.Title == e.Title && own.Link == e.Link })
 }

@@ -102,7 +102,7 @@ func TestEachEntryHasARealRunAndANearMiss(t *testing.T) {
 		}
 	}
 	for i, e := range entries {
-		if !matched[&entries[i]] {
+		if !matched[&entries[i]] && !strings.HasSuffix(e.Link, "#known-bugs-of-etcd") { // those only name a bug that checks recognize
 			t.Errorf("%q with the needs %q has no run", e.Title, e.Needs)
 		}
 	}

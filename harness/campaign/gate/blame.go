@@ -78,7 +78,7 @@ func (g *Gate) About(bug symptom.Symptom) Question {
 		}
 		for _, seen := range r.Summary.Symptoms {
 			renamed := mayBeRenamed && side == blame.Base && seen.Check == bug.Check && seen.Harm() == bug.Harm()
-			if seen.SetAside == bug.SetAside && (seen.Includes(bug.Identity) || renamed && seen.Known == nil) {
+			if seen.Includes(bug.Identity) || renamed && seen.Known == nil {
 				return bisect.Present
 			}
 		}

@@ -31,20 +31,22 @@ func (h *Hunt) entryFor(c *study.Case) *accepted.Entry {
 	}
 	seen := accepted.Seen{Symptom: &c.Symptom, Store: h.state.Store, Version: h.state.Version}
 	seen.Settings, seen.FileSystem = c.Setup(new(h.storeProfile()))
-	entries := h.opts.Accepted
-	if h.state.hasTargetFile() { // even if it is called etcd
-		entries = slices.DeleteFunc(slices.Clone(entries), isBuiltIn)
-	}
-	if e := accepted.Find(entries, seen); e != nil || h.state.Etcd == "" {
-		return e
-	}
-	seen.Store, seen.Version, seen.Settings = "etcd", h.state.Etcd, nil // a target file's settings needn't be etcd's flags
+	seen.Described, seen.Etcd = h.state.hasTargetFile(), h.state.Etcd
 	return accepted.Find(h.opts.Accepted, seen)
 }
 
-// isBuiltIn reports whether an entry is that of one of etcd's known bugs, and not the user's.
-func isBuiltIn(e accepted.Entry) bool {
-	return slices.ContainsFunc(accepted.BuiltIn(), func(own accepted.Entry) bool { return own.Title == e.Title && own.Link == e.Link })
+// knownBugsMet counts the distinct known bugs among the findings, accepted or not.
+func (s *State) knownBugsMet() int {
+	bugs := map[string]bool{}
+	for _, f := range s.Findings {
+		switch a := f.Accepted; {
+		case f.Known != nil:
+			bugs[f.Known.Bug] = true
+		case a != nil && (accepted.Entry{Title: a.Title, Link: a.Link}).IsBuiltIn():
+			bugs[a.Link] = true
+		}
+	}
+	return len(bugs)
 }
 
 // acceptanceOf returns nil if no entry covers the run of a case.

@@ -153,7 +153,7 @@ func (s *State) open() []*Finding {
 // and then those with more ordinary conditions.
 func bySeriousness(a, b *Finding) int {
 	news := func(f *Finding) int {
-		return slices.Index([]bool{f.Blame != nil && !f.Blame.Guilty(), f.SetAside, f.Known != nil, f.Resembles != nil, true}, true)
+		return slices.Index([]bool{f.Blame != nil && !f.Blame.Guilty(), f.Known != nil, f.Resembles != nil, true}, true)
 	}
 	unshrunk := func(f *Finding) int { return slices.Index([]bool{f.Shrunk, true}, true) }
 	return cmp.Or(

@@ -90,13 +90,11 @@ func (t topic) line(width int) []string {
 
 // otherOutcomes returns the bad outcomes that aren't violations, those that may be new bugs first.
 func (s *State) otherOutcomes() []topic {
-	leads, known := topic{label: "undecided", noun: "lead"}, topic{label: "known", noun: "bug"}
+	leads := topic{label: "undecided", noun: "lead"}
 	old, rare := topic{label: "old", noun: "problem"}, topic{label: "rare", noun: "problem"}
 	for _, f := range s.outcomes() {
 		switch b, seen := f.Blame, f.seenAs(f.Title); {
-		case s.violates(f), f.Accepted != nil && f.dismissed():
-		case b == nil:
-			known.add(f.Title, seen)
+		case b == nil, s.violates(f), f.Accepted != nil && f.dismissed():
 		case !b.Passes():
 			leads.add(f.Title, seen)
 		case b.Verdict == blame.Old:
@@ -105,7 +103,7 @@ func (s *State) otherOutcomes() []topic {
 			rare.add(f.Title, seen)
 		}
 	}
-	return []topic{leads, s.suspicious(), old, rare, known, s.acceptances(), s.withoutVerdict()}
+	return []topic{leads, s.suspicious(), old, rare, s.acceptances(), s.withoutVerdict()}
 }
 
 // seenAs names a finding, and says how often it has occurred, in the search and in a comparison.

@@ -117,7 +117,7 @@ func (f *Finding) kind() blame.Kind {
 	switch {
 	case f.Trouble != nil:
 		return f.Trouble.Kind
-	case f.Accepted != nil || f.SetAside:
+	case f.Accepted != nil:
 		return blame.Accepted
 	}
 	return blame.Violation

@@ -51,7 +51,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 		f := html.Finding{
 			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
-			Takes: e.TakesLine(), Cause: e.Cause, Known: e.Known, Evidence: e.Evidence, SetAside: e.SetAside,
+			Takes: e.TakesLine(), Cause: e.Cause, Known: e.Known, Evidence: e.Evidence,
 			Command: s.replay(e.hunt, &e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
 		}
 		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")

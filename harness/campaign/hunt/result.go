@@ -89,11 +89,7 @@ func (h *Hunt) outcome() campaign.Outcome {
 }
 
 func (f *Finding) known() string {
-	text := fmt.Sprintf("%s, %s: %s", f.Known.Bug, f.Known.Status(), f.Evidence)
-	if f.SetAside {
-		text += "; it doesn't count as a violation"
-	}
-	return text
+	return fmt.Sprintf("%s, %s: %s", f.Known.Bug, f.Known.Status(), f.Evidence)
 }
 
 // hint says which known bugs a finding without a name resembles; "" = none.
@@ -149,8 +145,6 @@ func (h *Hunt) Runs() []*summary.Summary {
 			c.Checker, c.Verdict, c.Why = f.Accepted.Title, checker.Skipped, "accepted: "+f.Accepted.Reason
 		case f.Blame != nil:
 			c.Verdict, c.Why = checker.Skipped, fmt.Sprintf("%s: %s", f.Blame.Verdict, f.Blame.Evidence())
-		case f.SetAside && f.Known != nil:
-			c.Verdict, c.Why = checker.Skipped, f.known()
 		}
 		checks = append(checks, c)
 	}

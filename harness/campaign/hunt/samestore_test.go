@@ -3,6 +3,7 @@ package hunt
 import (
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
@@ -28,5 +29,16 @@ func TestBuiltInEntriesAreOnlyForEtcd(t *testing.T) {
 		if got := h.entryFor(&study.Case{}); got == nil || got.Title != want {
 			t.Errorf("%s: covered by %+v, want %q", target, got, want)
 		}
+	}
+}
+
+func TestVerdictCountsKnownBugs(t *testing.T) {
+	own := accepted.BuiltIn()[len(accepted.BuiltIn())-1]
+	listed := &Finding{Accepted: &Acceptance{Title: own.Title, Link: own.Link}}
+	recognized := &Finding{}
+	recognized.Known = &verdict.KnownBug{Bug: "etcd 15220"}
+	s := &State{Findings: []*Finding{listed, listed, recognized, {Accepted: &Acceptance{Title: "Ours"}}, {}}}
+	if got := s.knownBugsMet(); got != 2 {
+		t.Errorf("it has met %d known bugs, want 2", got)
 	}
 }

@@ -64,11 +64,8 @@ func (h *Hunt) nextSteps(exit int) (rows [][]string) {
 }
 
 func (f *Finding) mark() string {
-	switch {
-	case f.Blame != nil && !f.Blame.Guilty():
+	if f.Blame != nil && !f.Blame.Guilty() {
 		return "?"
-	case f.Blame == nil && f.SetAside:
-		return "!"
 	}
 	return campaign.Tick(false)
 }

@@ -46,7 +46,7 @@ func (h *Hunt) failed() bool {
 func (s *State) violated() bool { return slices.ContainsFunc(s.Findings, s.violates) }
 
 func (s *State) violates(f *Finding) bool {
-	return f.Blame.Guilty() || s.Change == nil && !f.SetAside && f.Accepted == nil
+	return f.Blame.Guilty() || s.Change == nil && f.Accepted == nil
 }
 
 // noFaultStruck reports whether the hunt has faults, and hasn't tested any of them.
@@ -69,6 +69,9 @@ func (h *Hunt) ranWithoutFaults() bool {
 // a pass is worth, so it then comes first, where no line break can separate it from the verdict.
 func (h *Hunt) answer(exit int) string {
 	change, cause := h.state.Change, h.cause(exit)
+	if met := h.state.knownBugsMet(); met > 0 {
+		cause += "; its runs met " + verdict.Count(met, "known bug")
+	}
 	if change == nil || change.Ran == change.Lines || change.Untested() { // in the last case, a gap has the number
 		return cause
 	}

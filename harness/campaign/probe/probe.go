@@ -67,7 +67,7 @@ func (b Bug) In(s *reports.Summary) Answer {
 
 // in returns the finding of a symptom that is the bug, or nil.
 func (b Bug) in(s *symptom.Symptom) *symptom.Sighting {
-	if b.Symptom != nil && !symptom.Same(b.Symptom, s) || s.Lead.SetAside && b.Symptom == nil && b.Known == nil {
+	if b.Symptom != nil && !symptom.Same(b.Symptom, s) {
 		return nil
 	}
 	for _, found := range append([]symptom.Sighting{*s.Lead}, s.Sightings...) {

@@ -73,7 +73,7 @@ func NamesOf(s *symptom.Symptom) []string {
 }
 
 // Unnamed reports whether a symptom isn't a known bug. If a finding's own scenario shows it on the finding's own build, it belongs to that finding.
-func Unnamed(s *symptom.Symptom) bool { return s.Known == nil && !s.SetAside }
+func Unnamed(s *symptom.Symptom) bool { return s.Known == nil }
 
 // recorded returns the rate that the bug has on an unfixed store. One that was measured in the other kind of time says nothing.
 func (t *Test) recorded() blame.Count {
@@ -182,7 +182,7 @@ func (t *Test) hasSymptom(seen []symptom.Symptom) bool {
 	named := slices.ContainsFunc(listed.Symptoms, func(name string) bool { return strings.HasPrefix(name, "known: ") })
 	fits := func(s *symptom.Symptom) bool {
 		switch {
-		case s == nil, s.SetAside && !t.Scenario.Checker.Strict:
+		case s == nil:
 			return false
 		case s.Known != nil && named:
 			return listed.Names(accepted.NameOf(s))

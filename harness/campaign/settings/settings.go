@@ -2,6 +2,7 @@
 package settings
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -60,4 +61,13 @@ func SpellOut(s *scenarios.Scenario, chosen []string) (*scenarios.Scenario, bool
 		return s, false
 	}
 	return &spelled, true
+}
+
+// Setup returns the names of the settings that a run had changed from the store's defaults, and its file system. chosen is the run's
+// Meta.Settings.
+func Setup(s *scenarios.Scenario, chosen []string, p *profile.Profile) (names []string, fileSystem string) {
+	for _, setting := range Changed(WithDriverSettings(Pin(s, chosen, p).Target, p), p) {
+		names = append(names, setting.Name)
+	}
+	return names, cmp.Or(s.Target.FileSystem, "posix") // a disk of no particular kind can lose more than ext4 or XFS
 }

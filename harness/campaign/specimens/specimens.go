@@ -71,7 +71,6 @@ func New(opts Options) (*Searches, error) {
 // aim makes a scenario look for a bug. It ends early when a check finds a violation during the run.
 func aim(s *scenarios.Scenario, b *known.Bug) {
 	s.Abort.On, s.Abort.Grace = scenarios.Violation, 0
-	s.Checker.Strict = b.Unmistakable // otherwise its findings would be set aside
 	if b.Specimen.PowerCuts {
 		s.Checker.PowerCuts = true
 	}

@@ -84,7 +84,6 @@ func (c *Case) encode(s scenarios.Scenario) string {
 	if remark != "" && reduce.CaseOf(&s).Form().Literal {
 		s.Doc += "\n" + remark
 	}
-	s.Checker.Strict = s.Checker.Strict || c.SetAside
 	return string(s.Brief())
 }
 

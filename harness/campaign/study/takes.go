@@ -70,10 +70,7 @@ func (c *Case) Setup(p *profile.Profile) (names []string, fileSystem string) {
 	if err != nil {
 		return nil, ""
 	}
-	for _, setting := range settings.Changed(settings.WithDriverSettings(settings.Pin(s, c.Chosen, p).Target, p), p) {
-		names = append(names, setting.Name)
-	}
-	return names, cmp.Or(s.Target.FileSystem, reduce.POSIX) // a disk of no particular kind can lose more than ext4 or XFS
+	return settings.Setup(s, c.Chosen, p)
 }
 
 // phrases name the faults that have no phrase of their own, by the circumstances that they bring about.

@@ -134,7 +134,7 @@ func (r *Interleaved) decisive() Exception {
 		byKind[kind] = append(byKind[kind], e)
 	}
 	failures := byKind[Failure]
-	bug := slices.IndexFunc(failures, func(e Exception) bool { return programmingError.MatchString(e.Message) })
+	bug := slices.IndexFunc(failures, func(e Exception) bool { return IsProgrammingError(e.Message) })
 	// So many exceptions are wrappers, or were caught and logged.
 	surplus := max(r.links, max(len(r.exceptions), r.tracebacks)-r.threads)
 	onlyWrappers := bug < 0 && len(failures)+len(byKind[Unclear]) <= r.links

@@ -147,6 +147,9 @@ func judgeOptions(s *scenarios.Scenario) []string {
 	if len(s.Checks) > 0 {
 		flags = append(flags, "--checks "+escape.Shell(strings.Join(s.Checks, ",")))
 	}
+	for _, file := range s.Accepted {
+		flags = append(flags, "--accepted "+escape.Shell(file))
+	}
 	for _, claim := range s.Claims {
 		flags = append(flags, "--claim "+escape.Shell(claim.Expr))
 	}
