@@ -20,13 +20,17 @@ type CatchUp struct {
 
 // String returns the time and the member for a table: "2.1 s (n3)".
 func (c CatchUp) String() string {
-	return fmt.Sprintf("%s (%s)", showBounds(c.AtLeast, c.Took), c.Node)
+	return fmt.Sprintf("%s (%s)", ShowBounds(c.AtLeast, c.Took), c.Node)
 }
 
-// showBounds returns the upper bound of a time, or the lower one if there is no other.
-func showBounds(atLeast, atMost time.Duration) string {
-	if atMost == Never {
+// ShowBounds returns the upper bound of a time, or the lower one if there is no other. The upper bound is marked as such if the true time
+// may be notably shorter.
+func ShowBounds(atLeast, atMost time.Duration) string {
+	switch {
+	case atMost == Never:
 		return "≥ " + claims.ShowDuration(atLeast)
+	case atMost-atLeast >= max(100*time.Millisecond, atMost/20):
+		return "≤ " + claims.ShowDuration(atMost)
 	}
 	return claims.ShowDuration(atMost)
 }

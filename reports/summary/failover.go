@@ -21,7 +21,7 @@ func ShowFailover(faults ...Fault) string {
 	if slowest.Failover == 0 {
 		return claims.NoFigure
 	}
-	return showBounds(slowest.FailoverAtLeast, slowest.Failover)
+	return ShowBounds(slowest.FailoverAtLeast, slowest.Failover)
 }
 
 // failover returns the bounds of the failover time of the fault at index i. Time without a quorum only counts for the upper bound. There

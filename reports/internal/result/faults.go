@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -33,7 +32,7 @@ func (b *builder) faults() table.Table {
 		t.Notes = append(t.Notes, b.Faults[i].Name+": "+evidence(b.Faults[i]))
 	}
 	t.Explain("≥", "it wasn't seen to end")
-	t.Explain("≤", "no write was sent for a part of that time")
+	t.Explain("≤", "an upper bound: no write or status poll fell into a part of that time")
 	if omitted := len(b.Faults) - len(t.Rows); omitted > 0 {
 		worst := slices.Concat(table.Cells(fmt.Sprint("worst of all ", len(b.Faults)), "", "", ""), b.figures("", ".max", times), table.Cells("", "", ""))
 		t.Rows = append(t.Rows, worst[:len(t.Columns)])
@@ -48,7 +47,7 @@ func (b *builder) faultRow(f summary.Fault, hasLeaderGaps bool) []table.Cell {
 	if !strings.ContainsAny(f.Shape, "0123456789") { // an amount stays beside the name
 		variant, f.Shape = summary.Clip(f.Shape, 40), ""
 	}
-	name, errors, recovery, back := b.Describe(f.Fault), table.Missing, showRecovery(f), summary.ShowRecovery(f.Back)
+	name, errors, recovery, back := b.Describe(f.Fault), table.Missing, summary.ShowBounds(f.AtLeast, f.Resumed), summary.ShowRecovery(f.Back)
 	if hadNoEffect(f) {
 		name, recovery = name+": no effect", table.Missing
 	}
@@ -76,17 +75,6 @@ func hadNoEffect(f summary.Fault) bool { return !f.TookEffect && !f.Unverified }
 
 func evidence(f summary.Fault) string {
 	return summary.Clip(strings.Trim(strings.Join(f.Evidence, "; ")+"; "+f.Error, "; "), 300)
-}
-
-// showRecovery marks a time as an upper bound if the store may have been back notably earlier, while all clients were waiting.
-func showRecovery(f summary.Fault) string {
-	switch {
-	case f.Resumed == summary.Never:
-		return "≥ " + claims.ShowDuration(f.AtLeast)
-	case f.Resumed-f.AtLeast >= max(100*time.Millisecond, f.Resumed/20):
-		return "≤ " + claims.ShowDuration(f.Resumed)
-	}
-	return claims.ShowDuration(f.Resumed)
 }
 
 // gaps is a line with the longest times without any success, without a write, and without a leader. It says when the longer of the first

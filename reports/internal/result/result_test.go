@@ -128,7 +128,7 @@ func TestErrors(t *testing.T) {
 func TestTheWorstFaultsAreShown(t *testing.T) {
 	s := summarise(t, example.Run(example.Options{Seed: 1, Faults: true, Rate: 50}))
 	s.Faults = slices.Repeat(s.Faults, 10)
-	s.Faults[25].CatchUp = []summary.CatchUp{{Node: "n2", Took: 30 * time.Second}}
+	s.Faults[25].CatchUp = []summary.CatchUp{{Node: "n2", AtLeast: 30 * time.Second, Took: 30 * time.Second}}
 	rows := result.Brief(s).Faults.Rows
 	if len(rows) != 9 || !slices.Contains(slices.Concat(rows...), table.Cell{Text: "30.0 s"}) {
 		t.Errorf("got %v", rows)
