@@ -11,8 +11,8 @@ load:
   warmup: 1s
 faults:
   at:
-    - { t: 5s, do: upgrade, for: 1s, provoke: true }
-    - { t: 15s, do: upgrade, for: 1s, provoke: true }
-    - { t: 25s, do: upgrade, for: 1s, provoke: true }
-    - { t: 35s, do: downgrade, for: 1s, provoke: true }
-    - { t: 60s, do: downgrade, for: 1s, provoke: true }
+    - { t: 5s, do: upgrade, for: 1s }
+    - { t: 15s, do: upgrade, for: 1s }
+    - { t: 25s, do: upgrade, for: 1s }
+    - { t: 35s, do: downgrade, for: 1s }
+    - { t: 60s, do: downgrade, for: 1s }
