@@ -190,7 +190,7 @@ func storeTable(s *target.Store, version *int, n Names) object {
 			{"self", "include the member itself, with its own address", boolean{&s.Peers.Self}},
 		}},
 		{"ready", "readiness probe; default: the member accepts client connections", probeTable(&s.Ready)},
-		{"leader", "a probe that succeeds only on the leader; default: the leader is the only member that acknowledges writes; if all do, faults that target the leader hit any member", probeTable(&s.Leader)},
+		{"leader", "a probe that succeeds only on the leader; default: the leader is the only member that acknowledges writes; if all do, a run that schedules a fault for the leader needs this field or status.leader", probeTable(&s.Leader)},
 		{"setup", "program that prepares the cluster for clients, such as one that creates a table; it runs when all members are ready, with the placeholders of the first member, and is repeated until it exits with 0", wordsOf{to: &s.Setup}},
 		{"client", "client that sends the operations: a command that follows the protocol in docs/CLIENTS.md; default: `simulate.client` is built", vetted{text{&s.Client}, n.Client}},
 	}, apiTable(s), object{

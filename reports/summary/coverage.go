@@ -128,11 +128,19 @@ func (s *Summary) accountForFaults(h *history.History) {
 		s.cover(history.Coverage{Name: "planned-faults", Needed: planned, Got: len(s.Faults),
 			Gap: fmt.Sprintf("%d of %d planned faults never ran", planned-len(s.Faults), planned)})
 	}
-	if slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.Unaimed }) {
-		s.cover(history.Coverage{Name: "fault-targets", Needed: 1, Optional: true,
-			Gap: "leader and follower faults hit arbitrary members, because the leader is unknown; add leader to the target file"})
+	isUnaimed := func(f history.Fault) bool { return f.Unaimed }
+	blocks := slices.ContainsFunc(s.coverage, func(c history.Coverage) bool { return c.Name == CoversTargets })
+	if slices.ContainsFunc(h.Faults, isUnaimed) && !blocks {
+		s.cover(history.Coverage{Name: CoversTargets, Needed: 1, Optional: true, Gap: UnaimedGap})
 	}
 }
+
+// CoversTargets is the entry of a run whose leader is unknown, and UnaimedGap is its gap. It is optional for random faults. The harness
+// records a blocking one if the user has named the target.
+const (
+	CoversTargets = "fault-targets"
+	UnaimedGap    = "leader and follower faults hit arbitrary members, because the leader is unknown; add leader to the target file"
+)
 
 // accountForLoad adds how many operations were measured.
 func (s *Summary) accountForLoad(h *history.History) {

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // stormCoverage counts the writes that a storm has put at risk. A storm that meets no working store tests nothing.
@@ -54,4 +55,11 @@ func (in *Injector) accountForStorm(f *history.Fault) {
 		entry.Gap = "the store acknowledged no write between the previous fault and the end of the storm"
 	}
 	run.Rec.AddCoverage(entry)
+}
+
+// accountForAim keeps a run from passing if the user has asked for a fault of the leader or a follower, and the leader is unknown.
+func (in *Injector) accountForAim(f *history.Fault) {
+	if f.Unaimed && in.run.Choices.NamesRoles && !in.unaimed.Swap(true) {
+		in.run.Rec.AddCoverage(history.Coverage{Name: summary.CoversTargets, Needed: 1, Gap: summary.UnaimedGap})
+	}
 }

@@ -24,7 +24,8 @@ type Injector struct {
 	storm     stormCoverage
 	bursts    bursts
 	progress  progressChecks
-	cutShort  bool // a checkpoint or a progress check has ended the load
+	cutShort  bool        // a checkpoint or a progress check has ended the load
+	unaimed   atomic.Bool // the gap of a fault that couldn't be aimed has been recorded
 
 	witnessSenders map[history.NodeID][]*live.Sender // nil = the witnesses connect during the load
 }
@@ -80,6 +81,7 @@ func (in *Injector) inject(ctx context.Context) {
 			run.Rec.AddFault(f)
 			run.Limiter.SeeFault(&f)
 			in.accountForStorm(&f)
+			in.accountForAim(&f)
 			if f.End > 0 && !f.Beside && !f.Storm {
 				ended.Add(1)
 			}

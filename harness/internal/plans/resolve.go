@@ -55,6 +55,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	plan.choices.NoProbes, plan.choices.LastWrite = s.Faults.NoProbes, lastWriteOf(s)
 	isProgressCheck := func(step scenarios.Step) bool { return faultnames.IsProgress(step.Do) }
 	plan.choices.AsksProgress = s.Faults.Storm.Trials || slices.ContainsFunc(s.Faults.At, isProgressCheck)
+	plan.choices.NamesRoles = namesRoles(s)
 	plan.choices.chooseRates(s)
 	plan.choices.Sites, plan.choices.GiveUp = s.Sites, s.Load.GiveUp
 	plan.Meta.Workload = strings.Join(s.Load.Workloads, "+")
