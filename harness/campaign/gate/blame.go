@@ -1,6 +1,10 @@
 package gate
 
 import (
+	"maps"
+	"slices"
+	"strings"
+
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
@@ -38,19 +42,23 @@ const freshSeeds = 1000
 
 // Compare tries a scenario on both builds, with one seed after the other, until further runs aren't worth their time, or
 // more says so. It adds each run to the blame, and can be called again to go on.
+//
+// Both builds run without what the base lacks. The outcome may need just that, so the change also runs the whole scenario.
 func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, shows Question, more func() bool) {
-	s = g.fair(s)
+	whole := g.fair(s)
+	s, b.Lacks = g.common(whole)
 	base, first := g.moved(s, g.OnBase, g.LineInBase), freshSeeds*(1+b.Earlier)
-	if g.Fit != nil {
-		g.Fit(base)
-	}
 	for {
 		judgment := b.Judge()
 		if b.Verdict = judgment.Verdict; judgment.Next == blame.Neither || !more() {
 			return
 		}
 		if judgment.Next == blame.Change {
-			b.WithIt.Add(shows(try(l, s, first+1+b.WithIt.Runs), blame.Change) == bisect.Present)
+			seed := first + 1 + b.WithIt.Runs
+			b.WithIt.Add(shows(try(l, s, seed), blame.Change) == bisect.Present)
+			if b.Lacks != "" && b.OnBase.Shown == 0 {
+				b.Whole.Add(shows(try(l, whole, seed), blame.Change) == bisect.Present)
+			}
 			continue
 		}
 		seed := b.OnBase.Runs + b.Refused + b.Unjudged
@@ -67,6 +75,26 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, shows Questi
 			b.Unjudged++
 		}
 	}
+}
+
+// common returns a scenario that both builds can run, and the names of the settings and operations that it has lost.
+func (g *Gate) common(s *scenarios.Scenario) (both *scenarios.Scenario, removed string) {
+	if g.Fit == nil {
+		return s, ""
+	}
+	both = new(*s)
+	g.Fit(both)
+	kept := partsOf(both)
+	lost := slices.DeleteFunc(partsOf(s), func(part string) bool { return slices.Contains(kept, part) })
+	return both, strings.Join(lost, ", ")
+}
+
+// partsOf names the settings, the workloads, and the operations of a scenario.
+func partsOf(s *scenarios.Scenario) (parts []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.Target.Args)) {
+		parts = append(parts, name+"="+s.Target.Args[name])
+	}
+	return slices.Concat(parts, s.Load.Workloads, slices.Sorted(maps.Keys(s.Load.Mix)))
 }
 
 // About returns the question whether a run has a violation of the same kind as a bug, even as the consequence of another.

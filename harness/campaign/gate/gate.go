@@ -21,7 +21,7 @@ type Gate struct {
 	Code, BaseCode *coverage.Code // of the two servers
 	// OnBase chooses the base as the build of a target.
 	OnBase func(*scenarios.Target)
-	// Fit takes the settings and operations that the base lacks out of a scenario; nil = it lacks none.
+	// Fit takes the settings and operations that the base lacks out of a scenario; nil = it lacks none. Both builds get the result.
 	Fit func(*scenarios.Scenario)
 	// Unbuilt names the changed files that may affect the store, but not the builds that are compared.
 	Unbuilt []string

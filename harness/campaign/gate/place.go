@@ -74,7 +74,7 @@ func (g *Gate) Locate(l *lab.Lab, b *Blame, s *scenarios.Scenario, question Ques
 			return false, more()
 		}
 		partly := g.moved(s, choose, func(p change.Place) int { return g.LineWithout(p, undone) })
-		if shows = showsIn(l, partly, question, b.WithIt, more); shows {
+		if shows = showsIn(l, partly, question, b.Reproduced(), more); shows {
 			b.Place = g.placeOf(kept, len(parts))
 		}
 		return shows, more()

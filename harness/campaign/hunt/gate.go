@@ -68,7 +68,7 @@ func (h *Hunt) nextToJudge(searchOver bool) (*Finding, campaign.Job) {
 // dozens of runs to prove.
 func (f *Finding) promising() bool {
 	b := f.Blame
-	return b.WithIt.Exceeds(b.OnBase, .1) && (!b.Tolerated() || b.MayLead())
+	return b.Reproduced().Exceeds(b.OnBase, .1) && (!b.Tolerated() || b.MayLead())
 }
 
 // turn is lower for the comparisons that are likelier to change the result.
@@ -116,7 +116,7 @@ func (h *Hunt) compare(l *lab.Lab, f *Finding) {
 
 // seldomRecurs reports whether an outcome that may be new is elusive in the scenario that is being compared.
 func (f *Finding) seldomRecurs() bool {
-	return !f.Blame.Tolerated() && f.Blame.WithIt.Runs >= firstSeeds && f.Blame.WithIt.Shown <= 1
+	return !f.Blame.Tolerated() && f.Blame.WithIt.Runs >= firstSeeds && f.Blame.Reproduced().Shown <= 1
 }
 
 // compareUntil adds runs of an outcome's compared scenario to its blame. If the base shows the outcome under race pauses, only the rate

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"strings"
@@ -347,6 +348,37 @@ func TestAGateThatAChangedResponseHasFailedGetsNoOvertime(t *testing.T) {
 		h, o := pair.hunt(t, opts)
 		if (pair.baseRuns <= 1) != sameAnswers || (h.exit() == reports.ExitChanged) != sameAnswers {
 			t.Errorf("with --same-answers=%t, the base had %d runs:%s", sameAnswers, pair.baseRuns, o.Text)
+		}
+	}
+}
+
+// The base lacks a setting of every scenario. The runs without it must not count against the change, unless only the change fails in them.
+func TestBothBuildsRunWithoutWhatTheBaseLacks(t *testing.T) {
+	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
+	brokenIfPacked := func(s *scenarios.Scenario) []checker.Result {
+		if s.Target.Args["codec"] != "" {
+			return broken(s)
+		}
+		return noBugs(s)
+	}
+	for _, test := range []struct {
+		pair    madeUpPair
+		verdict blame.Verdict
+		want    string
+	}{
+		{madeUpPair{onBase: broken, withChange: broken}, blame.Old, "on the base; both builds ran without codec=packed"},
+		{madeUpPair{onBase: noBugs, withChange: broken}, blame.New, "without; both builds ran without codec=packed"},
+		{madeUpPair{onBase: noBugs, withChange: brokenIfPacked}, blame.New, "runs of the change reproduce it with codec=packed, which the base lacks, and 0 of"},
+	} {
+		opts := gateOptions(t, 1)
+		opts.Space.Base.Target.Args = map[string]string{"codec": "packed"}
+		opts.Gate.Fit = func(s *scenarios.Scenario) {
+			s.Target.Args = maps.Clone(s.Target.Args)
+			delete(s.Target.Args, "codec")
+		}
+		h, _ := test.pair.hunt(t, opts)
+		if b := h.state.Findings[0].Blame; b.Verdict != test.verdict || !strings.Contains(b.Evidence(), test.want) {
+			t.Errorf("got %s: %s; want %s: %s", b.Verdict, b.Evidence(), test.verdict, test.want)
 		}
 	}
 }

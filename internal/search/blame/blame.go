@@ -38,6 +38,10 @@ type Facts struct {
 	// WithIt and OnBase count runs of one scenario. A run that was chosen for showing the outcome isn't among them.
 	WithIt Count `json:"with_change"`
 	OnBase Count `json:"on_base"`
+	// Lacks names the settings and operations that were removed from that scenario for both builds, because the base lacks them. Whole
+	// counts the runs of the change with them. It is only ever compared with WithIt, which has the same build.
+	Lacks string `json:"base_lacks,omitempty"`
+	Whole Count  `json:"with_what_base_lacks,omitzero"`
 	// Refused counts the runs that the base couldn't carry out, and Unjudged those that say nothing for another reason.
 	Refused  int `json:"refused_by_base,omitempty"`
 	Unjudged int `json:"unjudged_on_base,omitempty"`
@@ -96,9 +100,11 @@ func (f Facts) Judge() Judgment {
 	switch leads := f.WithIt.Exceeds(f.OnBase, limit); {
 	case leads && onBase:
 		return Judgment{Verdict: Likelier}
-	case leads, f.BaseCannot() && !onBase && !f.lesser() && f.WithIt.Shown >= repeatable:
+	case leads, !onBase && f.Whole.Exceeds(f.WithIt, limit), f.BaseCannot() && !onBase && !f.lesser() && f.WithIt.Shown >= repeatable:
 		return Judgment{Verdict: New}
 	case f.WithIt.Exceeds(f.OnBase, suspiciousBelow), f.BaseCannot() && f.WithIt.Shown >= repeatable && f.Kind != Excuse:
+		return Judgment{Verdict: Undecided, Next: f.next(mostRuns)}
+	case !onBase && f.Whole.Exceeds(f.WithIt, suspiciousBelow):
 		return Judgment{Verdict: Undecided, Next: f.next(mostRuns)}
 	case onBase && (f.alike() || f.rare()):
 		return Judgment{Verdict: Old, Passes: true}
@@ -108,6 +114,14 @@ func (f Facts) Judge() Judgment {
 		return Judgment{Verdict: Undecided, Passes: true}
 	}
 	return Judgment{Verdict: Undecided, Next: f.next(mostRuns)}
+}
+
+// Reproduced returns the runs of the change in the scenario that has shown the outcome more often: with what the base lacks, or without.
+func (f Facts) Reproduced() Count {
+	if f.Whole.Shown > f.WithIt.Shown {
+		return f.Whole
+	}
+	return f.WithIt
 }
 
 // BaseCannot reports whether the base can't run the scenario at all.
@@ -151,7 +165,7 @@ func (f Facts) rare() bool {
 	if f.lesser() {
 		patience = min(2+f.Search.Shown, 8)
 	}
-	return f.WithIt.Runs >= patience+8*f.WithIt.Shown
+	return f.WithIt.Runs >= patience+8*f.Reproduced().Shown
 }
 
 // next chooses the build for another run, unless there have been most.

@@ -58,6 +58,16 @@ func logChoose(n, k int) float64 {
 
 // Evidence returns the counts as a part of a sentence.
 func (f Facts) Evidence() string {
+	switch {
+	case f.Lacks == "":
+		return f.counts()
+	case f.Reproduced() != f.WithIt && f.OnBase.Shown == 0:
+		return fmt.Sprintf("%v runs of the change reproduce it with %s, which the base lacks, and %v without that", f.Whole, f.Lacks, f.WithIt)
+	}
+	return fmt.Sprintf("%s; both builds ran without %s, which the base lacks", f.counts(), f.Lacks)
+}
+
+func (f Facts) counts() string {
 	switch tried := f.WithIt.Runs+f.OnBase.Runs > 0; {
 	case f.BaseCannot():
 		return fmt.Sprintf("%v runs reproduce it with the change, and the base can't run its scenario", f.WithIt)

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
-	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
@@ -19,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // prelude makes a repository with a store, and has functions for the scripts of the tests.
@@ -136,7 +136,7 @@ func TestTheBaseDoesWithoutWhatIsNew(t *testing.T) {
 	}
 	old.Supports = []string{history.Get.Function(), history.Put.Function()}
 	load := scenarios.Load{Workloads: []string{"register", "bank"}, Mix: map[string]int{"write": 1, "cas": 1, "transfer": 1}}
-	if fitLoad(&load, fit.Sendable(old, hunt.Workloads())); fmt.Sprint(load.Workloads, load.Mix) != "[register] map[write:1]" {
+	if fitLoad(&load, fit.Sendable(old, workloads.All)); fmt.Sprint(load.Workloads, load.Mix) != "[register] map[write:1]" {
 		t.Errorf("got the load %v %v", load.Workloads, load.Mix)
 	}
 }
@@ -159,5 +159,13 @@ config; branch; echo 2 >%[2]s`
 				t.Errorf("got %v", err)
 			}
 		})
+	}
+}
+
+func TestTheBaseKeepsWorkloadsThatHuntsDoNotDrawByDefault(t *testing.T) {
+	old := &target.Store{Supports: []string{history.Get.Function(), history.Put.Function(), history.Append.Function()}}
+	load := scenarios.Load{Workloads: []string{"register", "list-append"}, Mix: map[string]int{"write": 1, "append": 1}}
+	if fitLoad(&load, fit.Sendable(old, workloads.All)); fmt.Sprint(load.Workloads, load.Mix) != "[register list-append] map[append:1 write:1]" {
+		t.Errorf("got the load %v %v", load.Workloads, load.Mix)
 	}
 }

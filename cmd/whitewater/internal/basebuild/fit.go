@@ -6,14 +6,13 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
-	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// GreetBase asks the base's client program what it supports, so that the base gets scenarios without what it lacks.
+// GreetBase asks the base's client program what it supports, so that both builds are compared without what it lacks.
 // Otherwise, a change that adds a setting or an operation would be blamed for every old bug.
 func (c *Proposal) GreetBase(ctx context.Context) error {
 	old, now := c.Pair.old.store, c.Pair.now.store
@@ -23,7 +22,7 @@ func (c *Proposal) GreetBase(ctx context.Context) error {
 	if err := fit.Greet(ctx, c.Pair.Base, old, true); err != nil {
 		return failure.Environment(err)
 	}
-	sendable := fit.Sendable(old, hunt.Workloads())
+	sendable := fit.Sendable(old, workloads.All)
 	c.Fit = func(s *scenarios.Scenario) {
 		s.Target.Args = withoutNewSettings(s.Target.Args, old, now)
 		if old.API == "" {
