@@ -74,23 +74,35 @@ func (e *entry) judge(later []*State) {
 		e.status, e.why = t.status(), t.String()
 		return
 	}
-	missed, last := 0, ""
+	missed, last := 0, e.hunt
 	for _, h := range later {
-		if h.sameStore(e.hunt) && h.Space == e.hunt.Space && h.Simulated == e.hunt.Simulated { // others may not have tried what it needs
-			missed, last = missed+h.Runs, h.tested()
+		if !h.sameStore(e.hunt) || h.Space != e.hunt.Space || h.Simulated != e.hunt.Simulated { // it may not have tried what the finding needs
+			continue
 		}
+		if !last.hasOtherBuild(e.hunt) && h.hasOtherBuild(e.hunt) { // misses of the build with the bug say nothing about a fix
+			missed = 0
+		}
+		missed, last = missed+h.Runs, h
 	}
+	unseen := fmt.Sprintf("none of %d runs in later hunts reproduced it, the last on %s; ", missed, last.tested())
 	switch chance := (probe.Rate{Shown: e.shown, Runs: e.runs}).ChanceOfMissing(missed); {
+	case missed > 0 && !last.hasOtherBuild(e.hunt):
+		e.status, e.why = statusUnsure, unseen+"that build isn't known to differ, so only a replay can show a fix"
+	case missed > 0 && chance <= regression.FixedBelow:
+		e.status, e.why = statusGone, unseen+doubt(chance)
 	case missed > 0:
-		e.status, e.why = statusUnsure, fmt.Sprintf("none of %d runs in later hunts reproduced it, the last on %s; %s", missed, last, doubt(chance))
-		if chance <= regression.FixedBelow {
-			e.status = statusGone
-		}
-	case e.hunts > 1:
+		e.status, e.why = statusUnsure, unseen+doubt(chance)
+	case e.hunts > 1, e.shownByBase():
 		e.status = statusThere
 	default:
 		e.status = statusNew
 	}
+}
+
+// hasOtherBuild reports whether two hunts are known to have tested different builds of their store.
+func (s *State) hasOtherBuild(other *State) bool {
+	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
+	return differ(s.Build, other.Build) || differ(s.Version, other.Version)
 }
 
 func doubt(chance float64) string {
