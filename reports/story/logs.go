@@ -82,6 +82,16 @@ func (r *Run) lastLine(node history.NodeID, from, to time.Duration, fits func(*l
 	return nil
 }
 
+// CountLines returns how many of a member's log lines from some moment on contain a text. Lines that can't be dated don't count.
+func (r *Run) CountLines(node history.NodeID, text string, from time.Duration) (n int) {
+	for _, l := range r.logs[node] {
+		if l.at >= from && strings.Contains(l.raw, text) {
+			n++
+		}
+	}
+	return n
+}
+
 // readLog dates the lines of a log. The sizes that the log had say when a line was written, to within traffic.LogPeriod, whatever the
 // member's clock showed. A timestamp that agrees with them is more exact. Lines that can't be dated either way are left out.
 func (r *Run) readLog(node history.NodeID, text []byte, sizes []traffic.LogSize) (lines []line) {

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Acceptance is what an entry for an accepted finding says about it.
@@ -59,7 +60,11 @@ func (h *Hunt) acceptanceOf(c *study.Case) *Acceptance {
 
 // resemblance returns the bug without an entry that a symptom and the logs of its run point to, or nil.
 func (h *Hunt) resemblance(seen *symptom.Symptom, run string) *lookalike.Match {
-	return lookalike.Find(seen, h.opts.Store.fileOf(run, "nodes"))
+	stored, err := store.Open(h.opts.Store.Root, h.opts.Store.fileOf(run, ""))
+	if err != nil { // without its logs, there is no evidence
+		return nil
+	}
+	return lookalike.Find(seen, stored)
 }
 
 // unrelated reports whether a symptom in the study of a finding is accepted, or resembles another bug than the finding does. In a gate, any

@@ -4,16 +4,13 @@
 package lookalike
 
 import (
-	"bytes"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // Match is a bug that a finding resembles.
@@ -31,7 +28,8 @@ func (m *Match) String() string {
 type bug struct {
 	title, section string
 	symptoms       []string // as in accepted entries
-	// logged is a part of a message that one member's log must have, more often than usual.
+	// logged is a part of a message that one member's log must have. If healthy members log it, too, it must come more often than usual
+	// during the outage.
 	logged string
 	usual  int
 	// pauseOnly is for a symptom that many bugs have. Its run must have had a pause, and no other fault than slow links.
@@ -73,18 +71,19 @@ var all = []bug{
 		symptoms: []string{"crash: *", "service: *"}, logged: "Bad file format reading the append only file"},
 }
 
-// Find returns the first bug that fits a symptom and the members' logs, or nil. nodes is the directory of that name in the symptom's run.
-func Find(seen *symptom.Symptom, nodes string) *Match {
+// Find returns the first bug that fits a symptom and the members' logs, or nil. run is the symptom's.
+func Find(seen *symptom.Symptom, run *store.Run) *Match {
+	logs := &logs{run: run, seen: seen}
 	for _, b := range all {
 		entry := accepted.Entry{Symptoms: b.symptoms}
-		if !entry.Names(accepted.NameOf(seen)) || b.pauseOnly && !onlyPaused(seen) || !b.isLogged(nodes) {
+		if !entry.Names(accepted.NameOf(seen)) || b.pauseOnly && !onlyPaused(seen) || !logs.have(&b) {
 			continue
 		}
 		evidence := "it has that symptom, and a member logged " + strconv.Quote(b.logged)
 		if b.logged == hashicorpRaft {
 			evidence = "it has that symptom, and the members' logs have messages of that library"
 		} else if b.usual > 0 {
-			evidence += fmt.Sprintf(" more than %d times", b.usual)
+			evidence += fmt.Sprintf(" more than %d times during the outage", b.usual)
 		}
 		return &Match{b.title, accepted.FoundPage + "#" + b.section, evidence}
 	}
@@ -93,20 +92,4 @@ func Find(seen *symptom.Symptom, nodes string) *Match {
 
 func onlyPaused(seen *symptom.Symptom) bool {
 	return seen.Met("pause") && !slices.ContainsFunc(seen.Had, func(had string) bool { return had != "pause" && had != "slowness" })
-}
-
-// searchedBytes is how much of a log is read.
-const searchedBytes = 32 << 20
-
-func (b *bug) isLogged(nodes string) bool {
-	members, _ := os.ReadDir(nodes) // without logs, there is no evidence
-	return slices.ContainsFunc(members, func(member os.DirEntry) bool {
-		log, err := os.Open(filepath.Join(nodes, member.Name(), "member.log"))
-		if err != nil {
-			return false
-		}
-		defer log.Close()
-		text, _ := io.ReadAll(io.LimitReader(log, searchedBytes))
-		return bytes.Count(text, []byte(b.logged)) > b.usual
-	})
 }
