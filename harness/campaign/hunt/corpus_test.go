@@ -115,7 +115,7 @@ func TestSeedsOfTheUser(t *testing.T) {
 			kinds = union(kinds, []string{steps[0].Do + " " + steps[0].Target})
 		}
 	}
-	if len(kinds) < 2 || !strings.Contains(text, "2 seed files of yours; not tried: impossible") {
+	if len(kinds) < 2 || !strings.Contains(text, "the seed file impossible never ran: it needs damage") {
 		t.Errorf("the seed gave %q\n%s", kinds, text)
 	}
 }
@@ -138,5 +138,22 @@ func TestAWrongSeedIsRefused(t *testing.T) {
 		if e, is := errors.AsType[*campaign.Error](err); !is || e.Exit != reports.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", text, err, want)
 		}
+	}
+}
+
+func TestASeedFileGetsTheSizeOfTheStore(t *testing.T) {
+	x := newHunting(t)
+	opts := x.options(1, 6)
+	opts.Space.Nodes, opts.Space.Corpus = 1, t.TempDir()
+	const seed = "version: 1\nseed: 1\nhunt: { weight: 100 }\nload: { workload: watch, rate: 50/s, duration: 3s }\n"
+	writeFiles(t, opts.Space.Corpus, map[string]string{"any-size.yaml": seed, "three.yaml": seed + "target: { nodes: 3 }"})
+	h, err := Open(opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.conduct(h, "3.7.0", noBugs)
+	missing, _, _ := h.gaps()
+	if text := fmt.Sprint(missing.rows()); strings.Contains(text, "any-size") || !strings.Contains(text, "three never ran: it has 3 members") {
+		t.Error(text)
 	}
 }

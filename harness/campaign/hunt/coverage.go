@@ -65,13 +65,24 @@ func (h *Hunt) coverage() []history.Coverage {
 				Gap: fmt.Sprintf("no cluster of %s has started", verdict.Count(nodes, "member"))})
 		}
 	}
-	all = append(all, skipped(h.opts.Space)...)
+	all = slices.Concat(all, h.skippedSeeds(), skipped(h.opts.Space))
 	for i := range all {
 		if !all[i].Short() {
 			all[i].Optional, all[i].Gap = false, ""
 		}
 	}
 	return all
+}
+
+// skippedSeeds returns an entry for each of the user's seed files that hasn't run as it is written.
+func (h *Hunt) skippedSeeds() (gaps []history.Coverage) {
+	if h.opts.Space.Corpus == "" {
+		return nil
+	}
+	for _, gap := range h.search.SkippedSeeds() {
+		gaps = append(gaps, history.Coverage{Name: "seed-files", Needed: 1, Optional: true, Gap: gap})
+	}
+	return gaps
 }
 
 // skipped returns what a space lacks because of the store or the machine.

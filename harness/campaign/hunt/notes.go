@@ -118,7 +118,7 @@ func (f *Finding) seenAs(title string) string {
 // gaps returns what the hunt was asked for and hasn't tested, what else it couldn't test, and what it didn't get to.
 func (h *Hunt) gaps() (missing, untested, untried topic) {
 	missing, untested, untried = topic{label: "missing"}, topic{label: "untested", noun: "gap"}, topic{label: "not tried", noun: "item"}
-	requested := append([]string{"faults", "finished-runs", "cluster-size"}, h.opts.Space.Requested...) // every hunt is asked for these
+	requested := append([]string{"faults", "finished-runs", "cluster-size", "seed-files"}, h.opts.Space.Requested...) // every hunt is asked for these
 	gaps := gapsOf(h.coverage())
 	for i, line := range capability.Lines(gaps) {
 		name := cmp.Or(gaps[i].Fault, gaps[i].Check, gaps[i].Gap)

@@ -3,8 +3,6 @@ package generate
 import (
 	"fmt"
 	"maps"
-	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/schedule"
@@ -76,17 +74,13 @@ func (sp *Space) portable(d *draft) *scenarios.Scenario {
 	return &kept
 }
 
-// Notes says what is in the directory of the corpus, and which of the user's seeds haven't run.
+// Notes says what is in the directory of the corpus.
 func (g keptScenarios) Notes() [][]string {
 	kept, seeds := g.scenarios.Stored(), len(g.ownSeeds)
 	if kept+seeds == 0 {
 		return nil
 	}
 	text := fmt.Sprintf("%s has %s and %s of yours", g.space.Corpus, verdict.Count(kept, "kept scenario"), verdict.Count(seeds, "seed file"))
-	unused := slices.DeleteFunc(slices.Clone(g.ownSeeds), func(name string) bool { return g.state.Tried(seedFeaturePrefix + name) })
-	if len(unused) > 0 {
-		text += "; not tried: " + strings.Join(unused, ", ")
-	}
 	return [][]string{{"corpus", text}}
 }
 

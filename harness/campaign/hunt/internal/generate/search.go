@@ -69,7 +69,7 @@ type Search struct {
 	news       []string                          // about the run that is being observed
 
 	seeds       []*template
-	ownSeeds    []string // the names of those that the user has added
+	ownSeeds    []*template // those that the user has added
 	coverage    corpus.Coverage
 	scenarios   *corpus.Corpus
 	programs    *corpus.Corpus

@@ -53,6 +53,8 @@ type template struct {
 	kept *corpus.Entry   // nil = it is a seed file
 	// first is the file with the first of each choice. If it has a seed, it is the record of a run, and leaves nothing to be drawn.
 	first *scenarios.Scenario
+	// nodes is the number of members if the file names none; 0 = it is drawn.
+	nodes int
 }
 
 // seedFeaturePrefix begins the name of a seed's feature.
@@ -74,10 +76,53 @@ func (s *Search) loadSeeds() error {
 	}
 	own, err := readSeeds(os.DirFS(s.space.Corpus), ".", s.space.Corpus, s.space.profile())
 	for _, t := range own {
+		t.fitSize(s.space.Nodes)
 		s.seeds = append(slices.DeleteFunc(s.seeds, func(other *template) bool { return other.name == t.name }), t)
-		s.ownSeeds = append(s.ownSeeds, t.name)
+		s.ownSeeds = append(s.ownSeeds, t)
 	}
 	return err
+}
+
+// fitSize gives a seed file the hunt's number of members, unless it has its own, or the hunt draws that number.
+func (t *template) fitSize(nodes int) {
+	if t.nodes = nodes; nodes > 0 {
+		t.first = scenarios.Default()
+		t.first.Target.Nodes = nodes
+		t.file.Draw(t.first, func(int) int { return 0 })
+	}
+}
+
+// SkippedSeeds returns a sentence for each of the user's seed files that hasn't run as it is written.
+func (s *Search) SkippedSeeds() (sentences []string) {
+	for _, t := range s.ownSeeds {
+		hasOtherLoad := t.first.Seed != 0 && !s.space.canSend(t.first.Load)
+		switch {
+		case !s.state.Tried(t.feature().Name):
+			sentences = append(sentences, fmt.Sprintf("the seed file %s never ran: %s", t.name, s.space.whyUntried(t.first)))
+		case hasOtherLoad:
+			sentences = append(sentences, fmt.Sprintf("the seed file %s ran with another load: the hunt lacks one of its workloads or operations", t.name))
+		}
+	}
+	return sentences
+}
+
+// whyUntried says why a hunt hasn't run a seed file.
+func (sp *Space) whyUntried(seed *scenarios.Scenario) string {
+	unmet := slices.DeleteFunc(slices.Clone(seed.Hunt.Needs), sp.offers)
+	faults := slices.Concat(seed.Faults.Random, seed.Faults.Storm.Of)
+	for _, step := range seed.Faults.At {
+		faults = union(faults, []string{step.Do})
+	}
+	isOffered := func(fault string) bool { return sp.has(fault) || fault == scenarios.AnyFault && len(sp.Faults) > 0 }
+	switch {
+	case len(unmet) > 0:
+		return "it needs " + strings.Join(unmet, ", ")
+	case sp.isTooSmallFor(seed.Target.Nodes):
+		return fmt.Sprintf("it has %d members, and the hunt's clusters have %d", seed.Target.Nodes, sp.Nodes)
+	case len(faults) > 0 && !slices.ContainsFunc(faults, isOffered):
+		return "the hunt has none of its faults: " + strings.Join(faults, ", ")
+	}
+	return "the hunt ended before it was drawn; raise --budget, --runs, or its hunt.weight"
 }
 
 func builtInTemplates(dir string) []*template {

@@ -31,7 +31,7 @@ func (sp *Space) grow(rng Random, from *template) *draft {
 		return sp.repeat(rng, from)
 	}
 	s := sp.blank(rng)
-	s.Target.Nodes = oneOf(rng, 1, 3, 3, 3, 3, 3, 3, 5)
+	s.Target.Nodes = cmp.Or(from.nodes, oneOf(rng, 1, 3, 3, 3, 3, 3, 3, 5))
 	sp.drawSettings(rng, s)
 	sp.drawLoad(rng, s)
 	l, drawn := &s.Load, s.Load
@@ -103,7 +103,7 @@ func (sp *Space) knows(args map[string]string) bool {
 
 // adapt gives the draft of a file its presets and its steps, as far as the hunt has them. It reports whether enough is left.
 func (sp *Space) adapt(rng Random, s *draft) bool {
-	if slices.ContainsFunc(s.Hunt.Needs, func(need string) bool { return !sp.offers(need) }) || sp.Nodes > 0 && sp.Nodes < min(3, s.Target.Nodes) {
+	if slices.ContainsFunc(s.Hunt.Needs, func(need string) bool { return !sp.offers(need) }) || sp.isTooSmallFor(s.Target.Nodes) {
 		return false
 	}
 	if !sp.fitStorm(s) {
@@ -141,6 +141,9 @@ func (sp *Space) adapt(rng Random, s *draft) bool {
 	isFault := func(step nemesis.Step) bool { return !faultnames.IsProbe(step.Fault) }
 	return slices.ContainsFunc(s.steps, isFault) || len(wanted) == 0
 }
+
+// isTooSmallFor reports whether the hunt's clusters can't stand in for one of some size. Three members can for any larger one.
+func (sp *Space) isTooSmallFor(nodes int) bool { return sp.Nodes > 0 && sp.Nodes < min(3, nodes) }
 
 // pace stretches the times of a seed, which are written for an election timeout of a second, and are the shortest that make sense.
 func (sp *Space) pace(rng Random, s *draft) {
