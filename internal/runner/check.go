@@ -17,7 +17,7 @@ import (
 // comes first: it replaces the settings of the old one.
 type Request struct {
 	Name     string // of a built-in scenario, or a file; "" = the default settings alone
-	Default  bool   // the caller has named none, so the faults are those that suit the store
+	Default  bool   // the caller has named none, so the faults and workloads are those that suit the store
 	NoClaims bool   // leave out the scenario's own claims
 	Presets  []func(*scenarios.Scenario) error
 	Changes  []Change
