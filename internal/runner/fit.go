@@ -27,7 +27,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if err != nil {
 		return err
 	}
-	if err := c.takeTuning(req); err != nil {
+	if err := c.applyConfigFile(req); err != nil {
 		return failure.Usage(err)
 	}
 	chooseLevel(req, &s.Load, store)
@@ -58,6 +58,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if store != nil && BuiltIn(req.Name) && !req.Has("load.mix") && maps.Equal(written.Load.Mix, s.Load.Mix) {
 		r.fitMix(ctx, c, store)
 	}
+	r.addLists(ctx, req, c, store)
 	if err := r.followData(req, c, written.Target); err != nil {
 		return err
 	}

@@ -12,23 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// graduated are the settings whose names began with "experimental-" before etcd 3.6. From 3.7 on, they must not.
-const graduated = `snapshot-catchup-entries|max-learners|compaction-(batch-limit|sleep-interval)|watch-progress-notify-interval|` +
-	`warning-(apply|unary-request)-duration|(corrupt|compact-hash|downgrade)-check-time|bootstrap-defrag-threshold-megabytes`
-
-var (
-	// placing matches the flags of etcd that name a path, an address, or a member of a cluster.
-	placing = regexp.MustCompile(`^-*(name|initial-cluster|discovery[^=]*|log-outputs?|[^=]*-(dir|file|urls|address))(=|$)`)
-	// tuning matches what is taken from a configuration file. It has whole names, because etcd ignores unknown ones there, but not among its flags.
-	tuning = regexp.MustCompile(`^(snapshot-count|max-(snapshots|wals|txn-ops|request-bytes|concurrent-streams)|backend-batch-(interval|limit)|` +
-		`quota-backend-bytes|auto-compaction-(mode|retention)|grpc-keepalive-(min-time|interval|timeout)|heartbeat-interval|election-timeout|` +
-		`initial-election-tick-advance|pre-vote|strict-reconfig-check|bcrypt-cost|auth-token-ttl|unsafe-no-fsync|feature-gates|` +
-		`(experimental-)?(backend-bbolt-freelist-type|` + graduated + `))$`)
-	// since36 matches the names that releases before 3.6 don't know.
-	since36 = regexp.MustCompile(`^(feature-gates|` + graduated + `)$`)
-	// inNanoseconds matches a duration as such a file has it. A flag needs the unit.
-	inNanoseconds = regexp.MustCompile(`-(interval|time|timeout|duration)=\d+$`)
-)
+// placing matches the flags of etcd that name a path, an address, or a member of a cluster.
+var placing = regexp.MustCompile(`^-*(name|initial-cluster|discovery[^=]*|log-outputs?|[^=]*-(dir|file|urls|address))(=|$)`)
 
 // checkServerFlags refuses the flags with which a member could reach the data or the cluster of an operator.
 func checkServerFlags(t *scenarios.Target) error {
@@ -40,54 +25,6 @@ func checkServerFlags(t *scenarios.Target) error {
 		}
 	}
 	return nil
-}
-
-// takeTuning replaces the server's flag config-file with the tuning in that file. With the file itself, etcd would ignore
-// all flags, and open the data directory that the file names.
-func (c *Checked) takeTuning(req *Request) error {
-	t := &c.Scenario.Target
-	file, given := t.Args["config-file"]
-	if !given || !traits.Of(t.Name).Has(traits.EtcdServer) {
-		return nil
-	}
-	settings, err := scenarios.ServerSettings(file)
-	if err != nil {
-		return fmt.Errorf("target.args: config-file: %w", err)
-	}
-	delete(t.Args, "config-file")
-	fieldUnits := map[string]string{"heartbeat-interval": "ms", "election-timeout": "ms", "snapshot-count": ""}
-	var left []string
-	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		value := settings[name]
-		if name == "experimental-snapshot-catch-up-entries" { // etcd 3.5 and 3.6 spell it differently in a file than as a flag
-			name = "experimental-snapshot-catchup-entries"
-		}
-		if t.Etcd == "" && t.Binary == "" || isRelease(t, "3.7") {
-			name = strings.TrimPrefix(name, "experimental-")
-		}
-		switch unit, isField := fieldUnits[name]; {
-		case value == "" || t.Args[name] != "" || isField && req.Has("target."+name):
-		case !tuning.MatchString(name), since36.MatchString(name) && (isRelease(t, "3.4") || isRelease(t, "3.5")):
-			left = append(left, name)
-		case isField: // the harness must know these
-			if err := c.Scenario.Set("target."+name, value+unit, scenarios.Names{}); err != nil {
-				return fmt.Errorf("%s: %s: expected a whole number, got %q", file, name, value)
-			}
-		case inNanoseconds.MatchString(name + "=" + value):
-			t.Args[name] = value + "ns"
-		default:
-			t.Args[name] = value
-		}
-	}
-	if len(left) > 0 {
-		c.note("only the tuning in %s was used; ignored: %s", file, strings.Join(left, ", "))
-	}
-	return nil
-}
-
-// isRelease reports whether the target is a release of a minor version, such as "3.5".
-func isRelease(t *scenarios.Target, minor string) bool {
-	return strings.HasPrefix(strings.TrimPrefix(t.Etcd, "v")+".", minor+".")
 }
 
 // serverVariable matches a variable that etcd would read as a flag, if it has a value.
