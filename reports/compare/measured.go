@@ -21,9 +21,6 @@ const (
 	noisyResolution  = 1.8 // mean and tail latencies, errors, and times after faults
 )
 
-// evidentLevel is the p-value below which a change beyond the tolerance is never put down to noise.
-const evidentLevel = .005
-
 // noHintLevel is the p-value from which the runs don't even hint at a change. A gross regression then only has to be unlikely, because six
 // real runs rarely rule it out for a tail latency.
 const noHintLevel = .1
@@ -83,29 +80,32 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 	if r.P >= noHintLevel || e.change <= 0 {
 		worst = e.likelyHi
 	}
-	worstFactor := 1 + worst
-	if m.Higher {
-		worstFactor = 1 / (1 - worst)
-	}
-	r.suspect = e.change > c.Tolerance && (!m.disturbed || r.P < alpha)
-	unmistakable := r.suspect && (r.P < evidentLevel || 1+e.lo > noisyResolution)
-	chance := m.disturbed && !c.strict && !unmistakable
+	r.suspect = e.change > c.Tolerance && (!m.disturbed || r.P < alpha || m.factor(e.change) > noisyResolution)
+	chance := m.disturbed && !c.strict && !r.suspect
 	surelySlower := paired && m.isSpeed() && e.lo > 0 && e.change > 2*c.Tolerance
-	evident := r.suspect && r.P < evidentLevel || surelySlower
+	evident := r.suspect && r.P < alpha || surelySlower
 	slight := m.Negligible > 0 && e.hi*median(before) <= 2*m.Negligible*scale
 	switch {
-	case r.P < alpha && e.lo > c.Tolerance && !chance:
+	case r.P < alpha && e.lo > c.Tolerance:
 		r.Verdict = "worse"
 	case r.P < alpha && e.hi < -c.Tolerance:
 		r.Verdict = "better"
 	case e.hi <= c.Tolerance:
 		r.Verdict, r.negligible = "same", !m.Higher && r.Change > c.Tolerance
-	case chance, !evident && (slight || worstFactor <= c.resolution(m)):
+	case chance, !evident && (slight || m.factor(worst) <= c.resolution(m)):
 		r.Verdict, r.noisy = "same", true
 	default:
 		r.Verdict = "undecided"
 	}
 	return r, true
+}
+
+// factor returns how many times as bad a metric has become, given by what share it is worse.
+func (m metric) factor(worse float64) float64 {
+	if m.Higher {
+		return 1 / (1 - worse)
+	}
+	return 1 + worse
 }
 
 // discountSampling keeps a row from leaving the comparison open if its variation says nothing about the store: a rate that only follows

@@ -24,6 +24,9 @@ func TestEveryPhaseDecides(t *testing.T) {
 		{"read.p99{recovery}", []float64{.01, .011}, []float64{.05, .06}, summary.ExitClaim},
 		{"write.rate{faulty}", []float64{500, 510}, []float64{200, 220}, summary.ExitClaim},
 		{"write.rate{recovery}", []float64{900, 910}, []float64{500, 510}, summary.ExitPass},
+		{"write.p50{faulty}", []float64{.003, .0031, .0032}, []float64{.03, .0029, .028}, summary.ExitUnknown},
+		{"read.mean{recovery}", []float64{.01, .011, .012}, []float64{.009, .05, .06}, summary.ExitUnknown},
+		{"write.rate{faulty}", []float64{500, 510, 505}, []float64{100, 520, 90}, summary.ExitUnknown},
 		{"write.p50{faulty}", []float64{.001, .001, .5}, []float64{.001, .6}, summary.ExitPass},
 	} {
 		c := compare.Compare(withMetric(1, test.name, test.base...), withMetric(1001, test.name, test.other...), compare.UsualTolerance)
@@ -51,8 +54,8 @@ func TestABuildNeedsNoRecoveryPhase(t *testing.T) {
 }
 
 // killedLeaders returns runs of an unchanged store whose figures in faults depend on the length of an election, and on luck of their own.
-func killedLeaders(rng *rand.Rand, from uint64) []compare.Run {
-	runs := quick(from, compare.LeastRuns, 1)
+func killedLeaders(rng *rand.Rand, from uint64, n int) []compare.Run {
+	runs := quick(from, n, 1)
 	for i := range runs {
 		election, figures := 1+min(rng.Float64(), rng.Float64()), map[string]float64{}
 		for _, op := range []string{"read", "write", "cas"} {
@@ -77,11 +80,33 @@ func TestNoisyFaultsRaiseFewAlarms(t *testing.T) {
 	tier.Slow(t, "it needs a thousand comparisons")
 	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(1000, 5000), map[int]int{}
 	for range rounds {
-		exits[compare.Compare(killedLeaders(rng, 1), killedLeaders(rng, 1001), compare.UsualTolerance).Exit]++
+		exits[compare.Compare(killedLeaders(rng, 1, compare.LeastRuns), killedLeaders(rng, 1001, compare.LeastRuns), compare.UsualTolerance).Exit]++
 	}
 	t.Logf("exit codes: %v", exits)
-	if 100*exits[summary.ExitClaim] >= rounds || 100*exits[summary.ExitPass] < 85*rounds {
-		t.Error("an unchanged store is blamed too often, or passes too seldom")
+	if 100*exits[summary.ExitClaim] >= rounds {
+		t.Error("an unchanged store is blamed too often")
+	}
+}
+
+// Some figure often looks worse by chance, which leaves the comparison undecided. bench --base then adds pairs of runs.
+func TestMoreRunsSettleNoisyFaults(t *testing.T) {
+	tier.Slow(t, "it needs hundreds of comparisons")
+	const pairsInBudget = 30
+	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(100, 1000), map[int]int{}
+	for range rounds {
+		base, other := killedLeaders(rng, 1, pairsInBudget), killedLeaders(rng, 1001, pairsInBudget)
+		for pairs := compare.LeastRuns; ; pairs++ {
+			c := compare.Compare(base[:pairs], other[:pairs], compare.UsualTolerance)
+			c.Repeated()
+			if c.Settled() || pairs == pairsInBudget {
+				exits[c.Exit]++
+				break
+			}
+		}
+	}
+	t.Logf("exit codes: %v", exits)
+	if 100*exits[summary.ExitPass] < 85*rounds {
+		t.Error("an unchanged store passes too seldom")
 	}
 }
 
