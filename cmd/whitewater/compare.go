@@ -24,15 +24,15 @@ func compareCommand(a *app) *cobra.Command {
 		Long: "Compare the rates, latencies, errors, and recovery times of two sets of runs, and show each change with its confidence\n" +
 			"interval. Each side is a directory of runs, a run, a baseline file, or several of them. With more than two arguments,\n" +
 			"put -- between the sides.\n\n" +
-			"A side can also be FIELD=VALUE: all runs in --store whose scenario has that setting. Join several settings with commas.\n" +
-			"This compares along an axis of a matrix. `whitewater ls` shows the settings in which runs differ.\n\n" +
+			"A side can also be FIELD=VALUE: the runs of the latest experiment in --store that have this setting. Join several settings\n" +
+			"with commas. This compares along an axis of a matrix. `whitewater ls` shows the settings in which runs differ.\n\n" +
 			fmt.Sprintf("Each side needs %d runs. On a shared machine, alternate between the sides (matrix run --interleave). The result is undecided\n"+
 				"(exit 4) if the runs are too noisy to rule out a gross regression, or one beyond a --tolerance below the default.\n\n", compare.LeastRuns) +
 			"A claim about the difference, such as --claim 'read.p99{quiet} < +5%' or 'all.rate > -2%', is met if the whole confidence\n" +
 			"interval meets it. If there are claims, they replace the tolerance: exit 3 if one is missed, 4 if one is inconclusive.\n" +
 			"No claim is met by a build that fails more requests, unless a claim about error_rate allows that.\n\n" +
-			"The result is also undecided if the sides were measured on different hardware, or if a busy machine may have caused the\n" +
-			"difference.\n\n" +
+			"The result is also undecided if the sides had different loads or faults and weren't selected by those settings, if they were\n" +
+			"measured on different hardware, or if a busy machine may have caused the difference.\n\n" +
 			"Runs of bench --simulate are compared by their counted work, on any machine, and the result names the functions that differ.",
 		Example: "  whitewater compare base new --claim 'write.p50 < +10%'\n" +
 			"  whitewater compare name=calm,target.snapshot-count=75000 name=calm,target.snapshot-count=100",

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -109,6 +110,8 @@ type running struct {
 	remarks  []string          // see followup.Record
 	space    *summary.Space    // what all runs so far have done to that cluster's database; nil = nothing
 	titles   map[string]string // what jobs test, by their names, if the scenario's target doesn't say that well
+
+	experiment atomic.Pointer[string] // see followup.Record
 }
 
 func newRunning() *running {
@@ -219,9 +222,10 @@ func (r *running) conclude(recorded *harness.Recorded, job campaign.Job, undrawn
 		r.space = r.space.Then(*recorded.Space)
 	}
 	notes, untested := r.notes.of(s.Name), slices.Concat(distinct.Append(r.untested.of(s.Name), r.untested.of(job.Name)...), undrawn)
+	r.experiment.CompareAndSwap(nil, new(recorded.Run.ID()))
 	m, err := followup.Write(recorded.Run, followup.Record{
 		Build: builds(), Elsewhere: r.existing.Flags, Etcdctl: r.existing.Etcdctl, Placement: r.place, Generators: r.Generators,
-		Notes: notes, Remarks: r.remarks, Gaps: untested, TracedServer: r.Simulated && r.Traced(s).Server,
+		Notes: notes, Remarks: r.remarks, Gaps: untested, TracedServer: r.Simulated && r.Traced(s).Server, Experiment: *r.experiment.Load(),
 	})
 	if err != nil && recorded.Environment == "" { // what was recorded can be judged
 		recorded.Environment = err.Error()

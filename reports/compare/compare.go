@@ -130,6 +130,7 @@ func (c *Comparison) conclude() {
 			undecided = append(undecided, r.Name())
 		}
 	}
+	defer c.concludeScenarios()
 	defer c.concludeOutcomes()
 	if len(c.Claims) > 0 && !c.broken() {
 		c.concludeClaims()

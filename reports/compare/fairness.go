@@ -144,11 +144,10 @@ func settingCondition(path string) condition {
 
 // operationTypes detects a load that left out operations which one store lacks. It ignores those so rare that a run may lack them by chance.
 func operationTypes(runs []Run) condition {
-	const leastCount = 20
 	frequent := map[string]bool{}
 	for _, r := range runs {
 		for op, n := range r.Document.Ops {
-			frequent[op] = frequent[op] || n.OK+n.Fail+n.Info >= leastCount
+			frequent[op] = frequent[op] || sent(n) >= commonOperations
 		}
 	}
 	return condition{"operation types", func(r Run) string {

@@ -28,6 +28,8 @@ type Run struct {
 	Settings map[string]string
 	Profile  *work.Profile // of the work that it has counted; nil = there is none
 	Dir      string        // "" = it isn't known
+	// SelectedBy has the paths of the settings by which the user has chosen the run. The sides of a comparison may differ in those.
+	SelectedBy []string
 
 	coarse    bool // the profile is from a baseline
 	undelayed bool // its figures are read without the delay that the machine may have caused

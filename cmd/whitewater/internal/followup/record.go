@@ -27,6 +27,8 @@ const machineFile = "env.json"
 type Record struct {
 	Build  Build          `json:"build"`
 	System []summary.Pair `json:"system"`
+	// Experiment is the same in all runs of one command: the ID of the first that ended. Runs of 0.7.0 and earlier have none.
+	Experiment string `json:"experiment,omitempty"`
 	// Elsewhere are the flags that reach the cluster, if that existed before; nothing secret.
 	Elsewhere string `json:"elsewhere,omitempty"`
 	// Etcdctl is etcdctl with the flags that reach that cluster.

@@ -11,11 +11,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // SettingsOf returns the settings of the scenario of a stored run; nil = it has none that this version can read.
@@ -34,7 +37,8 @@ func SettingsOf(folder string) map[string]string {
 // selector matches the start of FIELD=VALUE,FIELD=VALUE.
 var selector = regexp.MustCompile(`^[a-z][a-z.-]*=`)
 
-// selected returns the judged runs of a store that have all settings of a selector, the oldest first.
+// selected returns the judged runs of a store that have all settings of a selector, the oldest first. They are from the latest experiment
+// that has any, because an earlier one may have tested another build.
 func selected(root, ref string) ([]string, error) {
 	folders, err := stored(root)
 	if err != nil {
@@ -64,7 +68,41 @@ func selected(root, ref string) ([]string, error) {
 			return nil, failure.Usagef("no run in %s has %s; values of %s: %s", root, ref, path, summary.Clip(strings.Join(slices.Sorted(maps.Keys(others)), "; "), 300))
 		}
 	}
-	return folders, nil
+	return latestExperiment(root, folders, settings), nil
+}
+
+// latestExperiment returns the last of some runs, with those that its command has stored before. Separate commands with a run each can't
+// be told from those of an earlier experiment, so only as many of them count as a comparison needs.
+func latestExperiment(root string, folders []string, settings map[string]map[string]string) (latest []string) {
+	experiments, sizes := map[string]string{}, map[string]int{}
+	for _, folder := range folders {
+		experiments[folder] = folder
+		if run, err := store.Open(root, folder); err == nil { // loading reports the error
+			experiments[folder] = cmp.Or(followup.Read(run).Experiment, folder)
+		}
+		sizes[experiments[folder]]++
+	}
+	last := folders[len(folders)-1]
+	if sizes[experiments[last]] > 1 {
+		return slices.DeleteFunc(folders, func(folder string) bool { return experiments[folder] != experiments[last] })
+	}
+	for _, folder := range slices.Backward(folders) {
+		if sizes[experiments[folder]] > 1 || !maps.Equal(settings[folder], settings[last]) || len(latest) == compare.LeastRuns {
+			break
+		}
+		latest = append(latest, folder)
+	}
+	slices.Reverse(latest)
+	return latest
+}
+
+// fieldsOf returns the paths of the fields that a selector names.
+func fieldsOf(ref string) (paths []string) {
+	for _, term := range termsOf(ref) {
+		path, _, _ := strings.Cut(term, "=")
+		paths = append(paths, path)
+	}
+	return paths
 }
 
 // samePath reports whether two values are the relative and the absolute path of the same file.

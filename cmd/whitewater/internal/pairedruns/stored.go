@@ -54,12 +54,13 @@ func loadOne(root, ref string) ([]compare.Run, error) {
 		}
 		return runs, f.Close()
 	}
-	var folders []string
+	var folders, selectedBy []string
 	if err == nil && info.IsDir() && !isRun(ref) {
 		if folders, err = stored(ref); err != nil {
 			return nil, err
 		}
 	} else if err != nil && selector.MatchString(ref) {
+		selectedBy = fieldsOf(ref)
 		if folders, err = selected(root, ref); err != nil {
 			return nil, err
 		}
@@ -83,7 +84,7 @@ func loadOne(root, ref string) ([]compare.Run, error) {
 		if err != nil {
 			return nil, failure.Usagef("run %s: %w", folder, err)
 		}
-		run.Settings, run.Dir = SettingsOf(folder), folder
+		run.Settings, run.Dir, run.SelectedBy = SettingsOf(folder), folder, selectedBy
 		runs = append(runs, run)
 	}
 	return runs, nil
