@@ -26,6 +26,8 @@ type Driver struct {
 	// Join returns how another process opens clients of a cluster that this driver launched, or an error if it can't. The ways are those of
 	// Cluster.Reach. nil = not supported.
 	Join func(map[history.NodeID]Way) (func(context.Context, history.NodeID) (Client, error), error)
+	// Secrets are the passwords and tokens that the store or its clients are given, by name. A run keeps them out of all that it stores.
+	Secrets map[string]string
 	// Profile returns what the store says about itself, for one of its versions or for ""; nil = it says nothing.
 	Profile func(version string) profile.Profile
 	// PowerCuts finds out what power cuts would have left of each member's data, from a log of what Spec.Written reported. nil = not
@@ -96,6 +98,8 @@ type Spec struct {
 	FileSystem string
 	// Packets sends what members tell each other as packets through a network of its own, which can lose them. It makes messages slower.
 	Packets bool
+	// Compacts says that the load has compactions. They affect all keys, so a driver only tries one if this is set.
+	Compacts bool
 	// Snapshots asks for the lever of this name, which needs the store's tools.
 	Snapshots bool
 	// Written is called for everything that members do to their files, in the order in which it takes effect. Members get the file layer

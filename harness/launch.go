@@ -33,6 +33,12 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 			return err
 		}
 	}
+	redactor := cfg.redactor()
+	redactLogs, err := guardLogs(r.Run, redactor)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, redactLogs()) }()
 	logs, err := openLogs(r.Run, cfg.Scenario.Checker.PowerCuts)
 	if err != nil {
 		return err
@@ -44,9 +50,11 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	spec.Preparing, spec.Waiting, spec.Forming = cfg.preparing, cfg.waiting, faults.Forming(&plan, rec)
 	needs := plan.Schedule.Needs // these levers make members slower, so they are only there for faults that use them
 	spec.Disks, spec.Packets, spec.Snapshots = needs(nemesis.Disks), needs(nemesis.Packets), needs(nemesis.Snapshots)
+	spec.Compacts = plans.LoadCompacts(&plan)
 	var programs *clients.Pool
 	if cfg.Client != nil {
 		programs = &clients.Pool{Program: *cfg.Client, Dir: r.Run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: r.Run.Own}
+		programs.Program.Redactor = redactor
 		spec.Program = programs.ForDriver()
 		spec.Program.EndpointOnly = cfg.Client.BuiltIn != nil && resources.Lease != nil
 		defer programs.CloseIdle() // after an error
@@ -72,7 +80,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 		err = errors.Join(err, c.Close())
 	}()
 	run := live.New(c, plan, rec, logs.own)
-	run.Folder, run.Plan.Meta.Nodes = r.Run, c.Nodes
+	run.Folder, run.Plan.Meta.Nodes, run.Redactor = r.Run, c.Nodes, redactor
 	run.Resources, run.Waits, run.Values = resources, cfg.waits(), values
 	if c.Capacity != nil {
 		run.Budget, run.Connections = budget, &budget.Connections

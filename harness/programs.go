@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 	"github.com/whitewater-kv/whitewater/internal/stores/trial"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -86,7 +87,7 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 	p, c, program := &run.Plan, run.Cluster, &programs.Program
 	store := trial.Store{
 		Nodes: c.Nodes, Dial: c.Dial, Reach: c.Reach, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
-		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup, Budget: run.Budget,
+		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup, Budget: run.Budget, Running: c.Prefix != "",
 		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
 	store.DeletesAndSwaps = slices.ContainsFunc(p.Loads, func(l Load) bool {
@@ -96,7 +97,9 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 	if program.Level != program.Best {
 		store.DialLoad = programs.Dial
 	}
-	tried, err := tryBesideData(ctx, run, store)
+	keepKeysApart(run, program.BuiltIn)
+	store.Dial, store.DialLoad = run.View.Dial(store.Dial), run.View.Dial(store.DialLoad)
+	tried, err := trial.Run(ctx, store)
 	if failed, ok := errors.AsType[*cluster.EnvironmentError](err); ok && c.Collect != nil {
 		evidence, _ := c.Collect(ctx) // the error says enough without it
 		if i := slices.IndexFunc(evidence, func(e history.Evidence) bool { return len(e.Exits) > 0 }); i >= 0 {
@@ -106,6 +109,24 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 		}
 	}
 	return tried, err
+}
+
+// keepKeysApart gives a run a key prefix of its own, because a target file's command may start a store on existing data, or lead to one
+// that runs elsewhere. That isn't possible in a simulation, and the keys of Maelstrom nodes are numbers. builtIn may be nil.
+func keepKeysApart(run *live.Run, builtIn *described.Clients) {
+	if run.Choices.Simulated || builtIn != nil && builtIn.API.Is(described.Maelstrom) {
+		return
+	}
+	if run.View.Prefix == "" {
+		run.View.Prefix = keyprefix.NewShort()
+	}
+	if builtIn == nil {
+		return
+	}
+	builtIn.ShareStore()
+	if run.Cluster.Prefix != "" { // trying slashes crashes some stores
+		builtIn.UsePlainKeys()
+	}
 }
 
 // endPrograms ends the processes of a client program after a run, and records what they did.

@@ -15,7 +15,7 @@ func (r *Run) Pack(name string) (io.WriteCloser, error) {
 	if err := r.inside(name); err != nil {
 		return nil, err
 	}
-	f, err := os.Create(r.File(name))
+	f, err := os.OpenFile(r.File(name), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return nil, err
 	}

@@ -121,7 +121,7 @@ func (r *Run) append(name string, lines *[]byte) error {
 	if len(*lines) == 0 {
 		return nil
 	}
-	f, err := os.OpenFile(r.File(name), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+	f, err := os.OpenFile(r.File(name), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}

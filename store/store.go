@@ -53,8 +53,8 @@ type Run struct {
 	dropped                 int // records that came after too much was unsaved
 }
 
-// Create makes the folder of a new run, root/scenario/ID, with its history begun, and points the links named current at
-// it. The ID is the epoch of meta (the present if zero) with a random tail.
+// Create makes the folder of a new run, root/scenario/ID, which only its owner may enter, with its history begun, and points the
+// links named current at it. The ID is the epoch of meta (the present if zero) with a random tail.
 func Create(root, scenario string, meta history.Meta) (*Run, error) {
 	began := meta.Epoch
 	if began.IsZero() {
@@ -86,7 +86,7 @@ func makeFolder(parent string, began time.Time) (*Run, error) {
 		rand.Read(tail) // it never fails
 		id := began.UTC().Format(idTime) + "-" + hex.EncodeToString(tail)
 		path := filepath.Join(parent, id)
-		switch err := os.Mkdir(path, 0o755); {
+		switch err := os.Mkdir(path, 0o700); {
 		case err == nil:
 			return &Run{path: path, id: id}, nil
 		case !errors.Is(err, os.ErrExist):

@@ -150,9 +150,10 @@ func (c *client) forget(q *question) {
 func (c *client) reply(line []byte) {
 	r, err := decodeReply(line)
 	if err != nil {
-		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed response: %v: %s", err, shorten(string(line))))
+		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed response: %v: %s", err, shorten(c.pool.redact(string(line)))))
 		return
 	}
+	r.Error = c.pool.redact(r.Error)
 	c.mu.Lock()
 	q, next := c.questions[*r.Index], c.next
 	c.mu.Unlock()

@@ -344,8 +344,9 @@ func (c *client) answer(line []byte) {
 	}
 	switch {
 	case err != nil:
-		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed response: %v: %s", err, shorten(string(line)))+c.longLineHint())
+		c.pool.fault(c.name, history.ClientMisbehaved, fmt.Sprintf("malformed response: %v: %s", err, shorten(c.pool.redact(string(line))))+c.longLineHint())
 	case waiting != nil:
+		result.Error = c.pool.redact(result.Error)
 		if c.way.Traffic != nil && result.Outcome == history.OK {
 			sent, heard := c.way.Traffic()
 			result.Unasked = sent == waiting.sent || heard == waiting.heard

@@ -20,7 +20,7 @@ func FuzzGreeting(f *testing.F) {
 	defer in.Close()
 	f.Fuzz(func(t *testing.T, data []byte) {
 		c := &process{out: out, lines: bufio.NewScanner(bytes.NewReader(data))}
-		switch err := c.greet(t.Context()); {
+		switch err := c.greet(t.Context(), nil); {
 		case err != nil && len(err.Error()) > 1000:
 			t.Errorf("an error of %d bytes", len(err.Error()))
 		case err == nil && (c.offer.Type != "ready" || c.offer.Version != Version):

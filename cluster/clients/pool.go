@@ -78,7 +78,7 @@ func (p *Pool) dial(ctx context.Context, node history.NodeID, level string, time
 
 // newClient returns a client whose process isn't started yet.
 func (p *Pool) newClient(node history.NodeID, way cluster.Way, level string) (*client, error) {
-	if err := os.MkdirAll(p.Dir, 0o755); err != nil {
+	if err := os.MkdirAll(p.Dir, 0o700); err != nil {
 		return nil, err
 	}
 	p.mu.Lock()
@@ -149,8 +149,10 @@ func (p *Pool) spent(cpu time.Duration, forLoad bool) {
 func (p *Pool) fault(client, kind, what string) { p.remark(&p.faults, client, kind, what) }
 func (p *Pool) note(client, what string)        { p.remark(&p.notes, client, "", what) }
 
+func (p *Pool) redact(text string) string { return p.Program.Redactor.Redact(text) }
+
 func (p *Pool) remark(to *remarks, client, kind, what string) {
-	at := p.Now()
+	at, what := p.Now(), p.redact(what)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if kind == history.ClientGone && p.goneAt == 0 {

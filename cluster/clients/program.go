@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
 // Version is the version of the protocol.
@@ -45,6 +46,8 @@ type Program struct {
 	Concurrent bool
 	// BuiltIn makes clients inside this process, in place of the program's; nil = processes are started.
 	BuiltIn *described.Clients
+	// Redactor removes secrets from what is quoted of the program's output.
+	Redactor secrets.Redactor
 	// Start starts the program on another machine than the usual one, and returns its input and output; nil = not needed. The command's
 	// Name is the folder of its Log.
 	Start func(machine.Command) (p machine.Process, in, out net.Conn, err error)
@@ -137,9 +140,9 @@ func (p Program) start(ctx context.Context, name, log, family string, own func(k
 	}
 	c.lines = bufio.NewScanner(c.out)
 	c.lines.Buffer(nil, lineBytes)
-	if err := c.greet(ctx); err != nil {
+	if err := c.greet(ctx, p.Redactor); err != nil {
 		c.end(false)
-		said := c.Tail(tailLines)
+		said := p.Redactor.RedactLines(c.Tail(tailLines))
 		return nil, &cluster.EnvironmentError{Doing: "start client " + p.Name, Err: err, Tail: said,
 			Hint: "a client program must first write what it supports; docs/CLIENTS.md explains how"}
 	}
@@ -165,7 +168,7 @@ func (p Program) startHere(name, log, family string, own func(kind, what string)
 }
 
 // greet reads the program's first line.
-func (c *process) greet(ctx context.Context) error {
+func (c *process) greet(ctx context.Context, redactor secrets.Redactor) error {
 	deadline := time.Now().Add(readyTimeout)
 	if until, bounded := ctx.Deadline(); bounded && until.Before(deadline) {
 		deadline = until
@@ -187,7 +190,7 @@ func (c *process) greet(ctx context.Context) error {
 	}
 	line := c.lines.Text()
 	if json.Unmarshal([]byte(line), &c.offer) != nil || c.offer.Type != "ready" {
-		return fmt.Errorf(`expected {"type":"ready",…}, got %s`, shorten(line))
+		return fmt.Errorf(`expected {"type":"ready",…}, got %s`, shorten(redactor.Redact(line)))
 	}
 	if c.offer.Version != Version {
 		return fmt.Errorf("it uses version %d of the protocol, expected %d", c.offer.Version, Version)

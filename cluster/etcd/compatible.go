@@ -21,7 +21,7 @@ func Compatible(d cluster.Driver) cluster.Driver {
 			return nil, err
 		}
 		logClients(spec.ClientLog)
-		if err = speak(ctx, c); err == nil && c.Bypass != nil {
+		if err = speak(ctx, c, featuresFor(spec)); err == nil && c.Bypass != nil {
 			err = recognize(ctx, c, spec)
 		}
 		if err != nil {
@@ -33,7 +33,7 @@ func Compatible(d cluster.Driver) cluster.Driver {
 }
 
 // speak gives a cluster etcd's clients. Such servers may have keys of their own from the start, so the load gets a prefix.
-func speak(ctx context.Context, c *cluster.Cluster) error {
+func speak(ctx context.Context, c *cluster.Cluster, features []feature) error {
 	name := "/whitewater-" + strings.ToLower(rand.Text()[:10])
 	s := &system{foreign: true, nodes: map[history.NodeID]*node{}, dials: Access{}.dialler(false)}
 	s.dials.proof = appendRange(nil, &history.Request{Kind: history.Get, Key: name}) // it may have no status
@@ -44,7 +44,7 @@ func speak(ctx context.Context, c *cluster.Cluster) error {
 		}
 		s.nodes[id] = &node{id: id, endpoint: way.Endpoint}
 	}
-	found, revision, err := s.survey(ctx, c.Nodes[0], name+"-survey/")
+	found, revision, err := s.survey(ctx, c.Nodes[0], name+"-survey/", features)
 	if err != nil {
 		return &cluster.EnvironmentError{Doing: "try etcd's API on " + c.Driver, Err: err, Hint: "the first of its ports must serve that API, without TLS or logins"}
 	}

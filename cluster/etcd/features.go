@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -17,7 +18,7 @@ type feature struct {
 
 const wrongAnswer = "the response differs"
 
-// features are tried in this order. Compaction comes last, because it affects all keys.
+// features are tried in this order. They only touch keys of their own.
 var features = []feature{
 	{name: "put", neededBy: kind(history.Put), try: func(ctx context.Context, t *trial) {
 		t.write(ctx, t.key, 0, "1")
@@ -104,12 +105,22 @@ var features = []feature{
 	{name: "hashes", neededBy: inspects("hash"), try: func(ctx context.Context, t *trial) {
 		t.send(ctx, history.Request{Kind: history.Inspect, Value: "hash"})
 	}},
-	{name: "compaction", neededBy: kind(history.Compact), try: func(ctx context.Context, t *trial) {
-		first, second := t.twice(ctx)
-		t.send(ctx, history.Request{Kind: history.Compact, Revision: second})
-		old := t.client.Do(ctx, history.Request{Kind: history.Get, Key: t.key, Revision: first})
-		t.expect(old.Error == history.RevisionCompacted, "older revisions can still be read")
-	}},
+}
+
+// compaction affects all keys, so it is tried last, and only for a load that compacts anyway.
+var compaction = feature{name: "compaction", neededBy: kind(history.Compact), try: func(ctx context.Context, t *trial) {
+	first, second := t.twice(ctx)
+	t.send(ctx, history.Request{Kind: history.Compact, Revision: second})
+	old := t.client.Do(ctx, history.Request{Kind: history.Get, Key: t.key, Revision: first})
+	t.expect(old.Error == history.RevisionCompacted, "older revisions can still be read")
+}}
+
+// featuresFor returns those to try for a cluster.
+func featuresFor(spec cluster.Spec) []feature {
+	if spec.Compacts {
+		return append(slices.Clip(features), compaction)
+	}
+	return features
 }
 
 func kind(any ...history.Kind) func(*history.Request) bool {

@@ -64,6 +64,8 @@ type system struct {
 	backup   backup                     // the source's snapshot, ready to be restored
 	before   *member.Contents           // of the user's data; nil = not known
 	probes   map[history.NodeID]*client // bypass the links, for Status and Admin
+
+	needsLogin bool // the user's data has authentication enabled
 }
 
 // Launch starts a new cluster and returns when all members answer and agree on a leader. Problems of the machine are
@@ -202,9 +204,6 @@ func (s *system) launch(ctx context.Context) error {
 		}
 	}
 	s.dials = newDialler(s.certs)
-	if s.spec.AuthToken != "" {
-		s.dials.keys = &keyring{name: root, password: root, early: true}
-	}
 	if err := s.address(ctx); err != nil {
 		return err
 	}
@@ -224,13 +223,6 @@ func (s *system) start(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, id := range s.order {
-		probe, err := s.dials.open(s.nodes[id].toClient, s.expect(id))
-		if err != nil {
-			return err
-		}
-		s.probes[id] = probe
-	}
 	if err := s.startAll(ctx); err != nil {
 		return err
 	}
@@ -238,6 +230,9 @@ func (s *system) start(ctx context.Context) error {
 		if err := s.takeOver(ctx); err != nil {
 			return err
 		}
+	}
+	if err := s.openProbes(); err != nil {
+		return err
 	}
 	if err := s.await(ctx, func() string { return s.disagreement(ctx) }); err != nil {
 		return err
@@ -256,6 +251,27 @@ func (s *system) start(ctx context.Context) error {
 		return nil
 	}
 	return s.startFronts(ctx, s.programs[0].binary)
+}
+
+// openProbes decides how clients log in, and opens one for each member.
+func (s *system) openProbes() error {
+	if s.needsLogin {
+		s.spec.AuthToken = cmp.Or(s.spec.AuthToken, "simple") // etcd's default, so the members need no flag
+	}
+	if s.spec.AuthToken != "" {
+		s.dials.keys = &keyring{name: root, password: root, early: true}
+		if s.rehearses() {
+			s.dials.keys.password = member.CopyPassword()
+		}
+	}
+	for _, id := range s.order {
+		probe, err := s.dials.open(s.nodes[id].toClient, s.expect(id))
+		if err != nil {
+			return err
+		}
+		s.probes[id] = probe
+	}
+	return nil
 }
 
 // configure sets each member's arguments and the IDs that it must answer with.

@@ -51,7 +51,7 @@ type originMember struct {
 // request is something that a client does through one member.
 type request func(context.Context, *grpc.ClientConn) error
 
-// originPassword is the password of all users. It isn't member.RootPassword.
+// originPassword is the password of all users. It isn't member.CopyPassword.
 const originPassword = "unknown"
 
 func newOrigin(t *testing.T, binary string, size int, flags ...string) *origin {

@@ -17,6 +17,7 @@ import (
 	"go.etcd.io/etcd/api/v3/authpb"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
@@ -235,4 +236,32 @@ func gzipped(t *testing.T, data []byte) []string {
 func addRootWithoutPassword(ctx context.Context, conn *grpc.ClientConn) error {
 	_, err := pb.NewAuthClient(conn).UserAdd(ctx, &pb.AuthUserAddRequest{Name: root, Options: &authpb.UserAddOptions{NoPassword: true}})
 	return ignore(err, "already exists")
+}
+
+// The copy of data that needed a login needs one too, and its password is neither the original's nor one that others could know.
+func TestFromNeedsLogin(t *testing.T) {
+	t.Parallel()
+	o := threeKeys(newOrigin(t, "", 1))
+	o.do(enableAuth)
+	o.stopAll(syscall.SIGTERM)
+	ctx := bounded(t)
+	c, err := Launch(ctx, hurried(cluster.Spec{Dir: t.TempDir(), Nodes: 1, From: o.directories()}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	conn, err := grpc.NewClient(c.Endpoints["n1"], grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if _, err := pb.NewKVClient(conn).Range(ctx, &pb.RangeRequest{Key: []byte("/app/1")}); !anonymous(err) {
+		t.Errorf("a read without a login: %v", err)
+	}
+	for _, password := range []string{root, originPassword} {
+		_, err := pb.NewAuthClient(conn).Authenticate(ctx, &pb.AuthenticateRequest{Name: root, Password: password})
+		if err == nil || !strings.Contains(err.Error(), "invalid user ID or password") {
+			t.Errorf("a login with %q: %v", password, err)
+		}
+	}
 }

@@ -16,8 +16,8 @@ const (
 	featurePatience = 10 * time.Second
 )
 
-// survey tries every feature on keys with a prefix. It returns those that the server lacks, and its revision after that.
-func (s *system) survey(ctx context.Context, id history.NodeID, prefix string) (found differences, revision int64, err error) {
+// survey tries features on keys with a prefix. It returns those that the server lacks, and its revision after that.
+func (s *system) survey(ctx context.Context, id history.NodeID, prefix string, features []feature) (found differences, revision int64, err error) {
 	dialling, cancel := context.WithTimeout(ctx, surveyPatience)
 	defer cancel()
 	c, err := s.dial(dialling, id)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
@@ -13,12 +14,12 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
-// takeOver makes a cluster that has started from the user's data ready for the load: without authentication, alarms, or members that don't
+// takeOver makes a cluster that has started from the user's data ready for the load: without its users, alarms, or members that don't
 // run here. It uses ordinary requests, which Raft orders after every entry that was already in a log. So all members apply those entries
-// under the rules that the original cluster had.
+// under the rules that the original cluster had. If that required a login, the copy still does.
 func (s *system) takeOver(ctx context.Context) (err error) {
 	dials := newDialler(s.certs)
-	dials.keys = &keyring{name: member.Root, password: member.RootPassword, early: true}
+	dials.keys = &keyring{name: member.Root, password: member.CopyPassword(), early: true}
 	var clients []*client
 	defer func() {
 		for _, c := range clients {
@@ -57,7 +58,10 @@ func (s *system) takeOverThrough(ctx context.Context, c *client) error {
 	if err := c.prove(ctx); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context, *grpc.ClientConn) error{removeAuthentication, s.disarm, s.dropAbsentMembers} {
+	if err := s.removeUsers(ctx, c); err != nil {
+		return err
+	}
+	for _, step := range []func(context.Context, *grpc.ClientConn) error{s.disarm, s.dropAbsentMembers} {
 		if err := step(ctx, c.conn); err != nil {
 			return err
 		}
@@ -65,18 +69,22 @@ func (s *system) takeOverThrough(ctx context.Context, c *client) error {
 	return nil
 }
 
-// removeAuthentication disables authentication, and deletes all users and roles, whose names a workload may need. Its first request goes
+// removeUsers deletes the users and roles, whose names a workload may need. Root stays if logins are required. The first request goes
 // through the log even if authentication is off, so afterwards the member has applied all earlier entries.
-func removeAuthentication(ctx context.Context, conn *grpc.ClientConn) error {
-	auth := pb.NewAuthClient(conn)
-	if _, err := auth.AuthDisable(ctx, &pb.AuthDisableRequest{}); err != nil {
-		return err
-	}
+func (s *system) removeUsers(ctx context.Context, c *client) error {
+	auth := pb.NewAuthClient(c.conn)
 	users, err := auth.UserList(ctx, &pb.AuthUserListRequest{})
 	if err != nil {
 		return err
 	}
-	for _, name := range users.GetUsers() {
+	c.keys.logOut() // those entries may have turned authentication on or off
+	token, err := c.token(ctx)
+	if err != nil {
+		return err
+	}
+	s.needsLogin = token != ""
+	stays := func(name string) bool { return s.needsLogin && name == member.Root }
+	for _, name := range slices.DeleteFunc(users.GetUsers(), stays) {
 		if _, err := auth.UserDelete(ctx, &pb.AuthUserDeleteRequest{Name: name}); err != nil {
 			return err
 		}
@@ -85,7 +93,7 @@ func removeAuthentication(ctx context.Context, conn *grpc.ClientConn) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range roles.GetRoles() {
+	for _, name := range slices.DeleteFunc(roles.GetRoles(), stays) {
 		if _, err := auth.RoleDelete(ctx, &pb.AuthRoleDeleteRequest{Role: name}); err != nil {
 			return err
 		}

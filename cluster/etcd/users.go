@@ -21,7 +21,7 @@ const root = "root"
 // lock makes all members require logins.
 func (s *system) lock(ctx context.Context) error {
 	auth := pb.NewAuthClient(s.probes[s.order[0]].conn)
-	_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{Name: root, Password: root, Options: &authpb.UserAddOptions{}})
+	_, err := auth.UserAdd(ctx, &pb.AuthUserAddRequest{Name: root, Password: s.dials.keys.password, Options: &authpb.UserAddOptions{}})
 	if status.Code(err) == codes.FailedPrecondition { // the members were launched with the data of an earlier cluster
 		err = nil
 	} else if err == nil {

@@ -43,7 +43,7 @@ func (l logLever) Stacks(ctx context.Context, id history.NodeID) ([]string, erro
 	case <-time.After(quitTimeout):
 	case <-ctx.Done():
 	}
-	return summariseStacks(proc.Tail(stackLines)), nil
+	return summariseStacks(l.Tail(id, stackLines)), nil
 }
 
 var (

@@ -1,9 +1,6 @@
 package members
 
 import (
-	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
@@ -25,17 +22,5 @@ func (m *Member) redactLog() error {
 	if m.Redact == nil {
 		return nil
 	}
-	path := filepath.Join(m.Dir, m.Log)
-	original, err := os.Open(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	defer original.Close()
-	if err := os.Remove(path); err != nil {
-		return err
-	}
-	return procs.CopyLog(original, path, m.Redact)
+	return procs.RewriteLog(filepath.Join(m.Dir, m.Log), m.Redact)
 }

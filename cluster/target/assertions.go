@@ -74,7 +74,13 @@ func (l *assertionLog) all(ctx context.Context) []history.Assertion {
 	defer l.mu.Unlock()
 	l.fetch(ctx)
 	l.read(false)
-	return l.reports.All()
+	all := l.reports.All()
+	if redact := l.member.Redact; redact != nil {
+		for i := range all {
+			all[i].Details = redact(all[i].Details)
+		}
+	}
+	return all
 }
 
 // fetch copies the file from the member's machine. An error only counts if the file is known to exist, because most servers write none.

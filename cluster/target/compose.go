@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
@@ -90,13 +89,7 @@ func (r *system) useLauncher(m *members.Member) error {
 	if err != nil {
 		return err
 	}
-	if err := r.ownFiles(cluster.PrivateFiles, m); err != nil {
-		return err
-	}
 	m.Path = launcher[0]
-	if len(r.redactor) > 0 {
-		m.Redact = r.redactor.Redact
-	}
 	return nil
 }
 

@@ -107,7 +107,7 @@ func (r *system) configure(ctx context.Context, p *prober, a *addresses) (argume
 	for _, name := range slices.Sorted(maps.Keys(r.Env)) {
 		shown.Env = append(shown.Env, name+"="+texts.full(r.Env[name]))
 	}
-	files := map[string]string{"args": secrets.Values(r.Secrets).InScript(shown.Script())}
+	files := map[string]string{"args": r.redactor.Redact(secrets.Values(r.Secrets).InScript(shown.Script()))}
 	for name, text := range r.Files {
 		files[name] = texts.full(text)
 	}

@@ -31,7 +31,7 @@ const (
 
 // Driver returns the driver of the store, used at one of its levels; "" = the default one.
 func (s *Store) Driver(level string) cluster.Driver {
-	return cluster.Driver{Name: s.Name, Doc: s.Doc, PowerCuts: s.powerCuts, Profile: s.profileAt(level), Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	launch := func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		claimed, err := s.Level(level)
 		if err != nil {
 			return nil, err
@@ -41,7 +41,8 @@ func (s *Store) Driver(level string) cluster.Driver {
 			s.ApplyLevel(c, claimed)
 		}
 		return c, err
-	}}
+	}
+	return cluster.Driver{Name: s.Name, Doc: s.Doc, Secrets: s.AllSecrets(), PowerCuts: s.powerCuts, Profile: s.profileAt(level), Launch: launch}
 }
 
 // ApplyLevel tells a cluster of the store which guarantees it lacks at a level.
@@ -67,7 +68,8 @@ type system struct {
 	order     []place              // in which the members are started
 	started   int                  // how many members have been started
 	abandoned error                // why the cluster didn't form while faults struck; nil = it did
-	redactor  secrets.Redactor     // for what the members of a Compose file print
+	redactor  secrets.Redactor     // for what members print
+	ownMode   os.FileMode          // of the run's directory, while other users may pass through it; 0 = they may not
 	linked    map[[3]string]string // the addresses of the links between members, by their ends
 
 	joining     chan struct{} // is full while a member rejoins
@@ -109,10 +111,8 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	r := &system{Store: s, spec: spec, epoch: time.Now().Add(-spec.Since()), probes: map[history.NodeID]*prober{}}
 	r.addresses = addresses{store: s, here: rand.Text(), link: r.link, settings: settings, rejoins: r.rejoinsOf}
 	r.owners, r.linked = map[string]history.NodeID{}, map[[3]string]string{}
-	if s.Compose != nil {
-		r.redactor = s.Compose.Secrets.Redactor()
-		r.maskWrites()
-	}
+	r.redactor = secrets.Values(s.AllSecrets()).Redactor()
+	r.maskWrites()
 	r.joining = make(chan struct{}, 1)
 	r.lines.open = map[[2]string]cluster.Client{}
 	r.lifetime, r.endLifetime = context.WithCancel(context.Background())
@@ -130,10 +130,18 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 }
 
 func (r *system) start(ctx context.Context, all []*members.Member) error {
+	for _, m := range all {
+		if err := r.guardSecrets(m); err != nil {
+			return err
+		}
+	}
 	if len(r.Source) > 0 {
 		if err := os.WriteFile(filepath.Join(r.spec.Dir, SourceFile), r.Source, 0o644); err != nil {
 			return members.Environment("copy the target file", err)
 		}
+	}
+	if err := r.letUsersPass(all); err != nil {
+		return members.Environment("let the members' user reach their directories", err)
 	}
 	r.resumed = slices.ContainsFunc(all, func(m *members.Member) bool { return hasData(m.Dir) })
 	if err := r.reserveAll(ctx, all); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 	"github.com/whitewater-kv/whitewater/internal/stores/trial"
 )
 
@@ -151,8 +152,10 @@ func (r *system) awaitWrite(ctx context.Context) error {
 		return err
 	}
 	defer client.Close()
+	write := trial.Write(r.Described != nil)
+	write.Key = keyprefix.New() // the store may have started with data
 	return r.insist(ctx, hint, func(ctx context.Context) error {
-		_, err := deliver(ctx, client, first.id, trial.Write(r.Described != nil))
+		_, err := deliver(ctx, client, first.id, write)
 		return err
 	})
 }

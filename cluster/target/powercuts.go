@@ -91,8 +91,8 @@ func unrecorded(s *Store, rebuilt *images.Disk, member, scratch string) (string,
 
 // stray describes a file that a member has made in its directory, beside its data, or returns "".
 func (s *Store) stray(member string) string {
-	if s.Compose != nil {
-		return strayInContainer(member)
+	if noted := notedStray(member); noted != "" || s.Compose != nil {
+		return noted
 	}
 	entries, _ := os.ReadDir(member) // a stored run may have lost it
 	for _, entry := range entries {

@@ -2,6 +2,7 @@ package target
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -135,6 +136,9 @@ func (p *prober) dial(ctx context.Context, _, address string) (net.Conn, error) 
 // run runs a probe's command on the member's machine.
 func (p *prober) run(ctx context.Context, question Probe) (string, error) {
 	answer, err := p.member.Run(ctx, question.Command[0], question.Command[1:]...)
+	if err != nil && p.member.Redact != nil { // it quotes the output
+		err = errors.New(p.member.Redact(err.Error()))
+	}
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", question.Command[0], err)
 	}

@@ -142,9 +142,7 @@ func (r *system) close() error {
 	r.background.Wait()
 	r.lines.close()
 	for _, p := range r.probes {
-		if p.placement != nil {
-			err = errors.Join(err, r.removeContainer(p))
-		}
+		err = errors.Join(err, r.removeSecrets(p))
 	}
-	return err
+	return errors.Join(err, r.restoreMode())
 }

@@ -2,6 +2,8 @@ package target
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,12 +11,13 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/compose"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
 // Store describes a store. Texts may contain placeholders, which Placeholders lists.
 type Store struct {
 	Name, Doc string
-	// Source is the text of the file, which is kept with each run. Folder is the one that the file is in.
+	// Source is the text of the file without its secrets, which is kept with each run. Folder is the one that the file is in.
 	Source []byte
 	Folder string
 
@@ -33,16 +36,18 @@ type Store struct {
 	Env      map[string]string // in addition to PATH, HOME, and TMPDIR
 	// Secrets has the variables of Whitewater's environment that Env and the requests name as {env.NAME}. No file of a run gets them.
 	Secrets map[string]string `json:",omitempty"`
-	Files   map[string]string // texts by path in the member's folder or in {data}, written before each start without data
-	Ports   []string          // names of the ports that a member listens on; the first is for clients
-	Peers   Peers
-	Ready   Probe    // the zero value asks whether the member accepts connections
-	Leader  Probe    // succeeds at the member that leads; the zero value means that members don't say that
-	Setup   []string // program that prepares the cluster for clients, run when all members are ready; empty = nothing to do
-	Client  string
-	API     string   // EtcdAPI has the built-in client send the operations; "" = Client does
-	Levels  []Level  // the first one is the strictest, and the default
-	Faults  []string // that the store is made for; empty = all that are possible
+	// Literals are the secrets that are written out in the file. No file of a run gets them either.
+	Literals map[string]string `json:",omitempty"`
+	Files    map[string]string // texts by path in the member's folder or in {data}, written before each start without data
+	Ports    []string          // names of the ports that a member listens on; the first is for clients
+	Peers    Peers
+	Ready    Probe    // the zero value asks whether the member accepts connections
+	Leader   Probe    // succeeds at the member that leads; the zero value means that members don't say that
+	Setup    []string // program that prepares the cluster for clients, run when all members are ready; empty = nothing to do
+	Client   string
+	API      string   // EtcdAPI has the built-in client send the operations; "" = Client does
+	Levels   []Level  // the first one is the strictest, and the default
+	Faults   []string // that the store is made for; empty = all that are possible
 	// PortNumbers has the fixed and derived numbers by the names of their ports, such as "9042" or "client+1000".
 	PortNumbers map[string]string `json:",omitempty"`
 	// Described has the requests of a built-in client that takes the place of Client; nil = there is none.
@@ -138,6 +143,27 @@ func (s *Store) Level(name string) (Level, error) {
 		return Level{}, fmt.Errorf("unknown level %q: %s has no levels", name, s.Name)
 	}
 	return Level{}, fmt.Errorf("unknown level %q of %s; allowed: %s", name, s.Name, strings.Join(names, ", "))
+}
+
+// AllSecrets returns those of the environment, of the file itself, and of its Compose file.
+func (s *Store) AllSecrets() map[string]string {
+	if s.Compose == nil {
+		return secrets.Union(s.Secrets, s.Literals)
+	}
+	return secrets.Union(s.Secrets, s.Literals, s.Compose.Secrets)
+}
+
+// RequestSecrets returns what a built-in client fills into its requests, and redacts from responses. Unlike in AllSecrets, each variable
+// keeps its name, even if another one has the same value.
+func (s *Store) RequestSecrets() map[string]string {
+	all := secrets.Values(maps.Clone(s.Secrets))
+	if all == nil {
+		return s.Literals
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Literals)) {
+		all.Add("FILE_"+name, s.Literals[name])
+	}
+	return all
 }
 
 // program returns the first word of Command, or "".

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"io"
 	"os"
@@ -59,26 +58,10 @@ func askedFiles(cmd *cobra.Command, flags []argument, getenv func(string) string
 // clear removes the files of an earlier call, so that none is left if this one is killed.
 func (c *ciFiles) clear() {
 	for format, path := range c.paths {
-		if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() && isReport(path, format) {
+		if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() && isReplaceable(path, format) {
 			_ = os.Remove(path) // writing it reports any problem
 		}
 	}
-}
-
-// isReport reports whether a file is empty, or looks like a report in a format. After a mistake such as `check --json history.edn`, it is
-// something that must not be lost.
-func isReport(path, format string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	start, err := io.ReadAll(io.LimitReader(f, 4096))
-	marks := map[string][]string{
-		"junit": {"<testsuite"}, "bench": {"Unit ok-ops/s"}, "html": {"<html"}, "metrics": {"# TYPE whitewater_"}, "markdown": {"## "},
-		"json": {`"schema": "whitewater/`, `"noticed":`, `"finding":`},
-	}[format]
-	return err == nil && (len(start) == 0 || slices.ContainsFunc(marks, func(mark string) bool { return bytes.Contains(start, []byte(mark)) }))
 }
 
 // present notes that the command has written a result with an exit code. run is nil unless that is the result of one run.
@@ -103,10 +86,8 @@ func (a *app) settleFiles(code int, why string) {
 		sum = &run
 	}
 	for format, path := range c.paths {
-		info, err := os.Stat(path)
-		foreign := err == nil && info.Mode().IsRegular() && !isReport(path, format)
-		if !foreign && (c.run != nil || slices.Contains([]string{"junit", "json", "markdown"}, format)) {
-			_ = writeFile(path, func(w io.Writer) error { return exportRun(w, sum, format, filepath.Dir(path)) })
+		if isReplaceable(path, format) && (c.run != nil || slices.Contains([]string{"junit", "json", "markdown"}, format)) {
+			_ = writeFile(path, format, func(w io.Writer) error { return exportRun(w, sum, format, filepath.Dir(path)) })
 		}
 	}
 	if c.github && a.getenv("GITHUB_ACTIONS") == "true" {

@@ -162,10 +162,13 @@ func gather(root string, refs []string) ([]compare.Run, error) {
 }
 
 func (a *app) writeBaseline(root string, refs []string, file string) error {
+	if err := checkReplaceable("write-baseline", file, "baseline"); err != nil {
+		return err
+	}
 	runs, err := gather(root, refs)
 	if err != nil {
 		return err
 	}
 	a.notes(compare.RunWarnings(runs))
-	return environment(writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }))
+	return environment(writeFile(file, "baseline", func(w io.Writer) error { return compare.WriteBaseline(w, runs) }))
 }

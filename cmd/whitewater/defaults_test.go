@@ -79,7 +79,7 @@ func noisyBaseline(t *testing.T, name string, first, step int) string {
 		runs = append(runs, compare.Run{Document: noisyRun(first + i*step).Document()})
 	}
 	file := filepath.Join(t.TempDir(), name+".jsonl")
-	if err := writeFile(file, func(w io.Writer) error { return compare.WriteBaseline(w, runs) }); err != nil {
+	if err := writeFile(file, "baseline", func(w io.Writer) error { return compare.WriteBaseline(w, runs) }); err != nil {
 		t.Fatal(err)
 	}
 	return file

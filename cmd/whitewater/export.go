@@ -69,6 +69,12 @@ func exportCommand(a *app) *cobra.Command {
 	file := cmd.Flags().String("file", "", "write to this file instead of stdout")
 	foreign := addForeignFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if len(args) > 0 && isSameFile(args[0], *file) {
+			return usagef("--file %s: that is the history to export; choose another path", *file)
+		}
+		if err := checkReplaceable("file", *file, format.value); err != nil {
+			return err
+		}
 		defer func() { foreign.close() }() // the import sets it
 		s, err := a.history(cmd.Context(), *root, args, foreign)
 		if err != nil {
@@ -91,6 +97,12 @@ func exportCommand(a *app) *cobra.Command {
 		return buffered.Flush()
 	}
 	return cmd
+}
+
+func isSameFile(a, b string) bool {
+	first, err1 := os.Stat(a)
+	second, err2 := os.Stat(b)
+	return err1 == nil && err2 == nil && os.SameFile(first, second)
 }
 
 // history is a run's, or that of a file of Whitewater's or another tool's.

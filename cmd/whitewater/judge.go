@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,8 @@ func checkCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [RUN|HISTORY]",
 		Short: "Recheck a stored run, optionally with different checks, limits, or claims",
-		Long: "Recheck a stored run, regenerate its reports, and exit with the same codes as run.\n\n" +
+		Long: "Recheck a stored run, and exit with the same codes as run. With the run's own settings, its reports are regenerated.\n" +
+			"With other checks, limits, claims, or --allow, the result is only printed and exported.\n\n" +
 			"RUN is a path, an ID, latest, or -1, -2, … for the newest, the one before it, and so on. HISTORY is a history file,\n" +
 			"which may come from another tool: Jepsen's history.edn or history.txt, elle-cli's JSON, Porcupine's logs, or the report\n" +
 			"directory of etcd's robustness tests.\n\n" +
@@ -46,7 +48,7 @@ func checkCommand(a *app) *cobra.Command {
 		if err := out.check(); err != nil {
 			return err
 		}
-		how := checking{allow: *out.allow, noClaims: *noClaims, quick: *stream, powerCuts: cmd.Flags().Changed("power-cuts")}
+		how := checking{allow: *out.allow, noClaims: *noClaims, unsaved: *stream, powerCuts: cmd.Flags().Changed("power-cuts")}
 		how.onlyLinearizable = *stream && !cmd.Flags().Changed("checks")
 		sum, err := a.check(cmd.Context(), *root, args, flags, foreign, how)
 		if err != nil {
@@ -65,7 +67,7 @@ type checking struct {
 	allow            []string
 	noClaims         bool
 	onlyLinearizable bool
-	quick            bool // leave the reports as they are
+	unsaved          bool // leave the stored verdict and reports as they are
 	powerCuts        bool // repeat the members' file operations, which were recorded beside the history
 }
 
@@ -97,10 +99,13 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 	if err != nil {
 		return nil, err
 	}
+	own := s.YAML()
 	if err := flags.apply(s, how.noClaims); err != nil {
 		return nil, err
 	}
 	how.choose(s)
+	hasOtherSettings := !bytes.Equal(own, s.YAML()) || len(how.allow) > 0
+	how.unsaved = how.unsaved || hasOtherSettings || how.powerCuts // other power cuts may miss what the run's own have found
 	return a.recheck(ctx, run, s, how)
 }
 
@@ -202,7 +207,7 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 		Reproduce: m.Reproduce(run, s, r.Schedule.String()),
 	}
 	var sum *reports.Summary
-	if how.quick {
+	if how.unsaved {
 		sum, err = r.Summarise(ctx, s, opts)
 	} else {
 		sum, err = harness.Judge(ctx, r, s, harness.KeepAlways, opts)

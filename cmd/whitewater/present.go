@@ -118,7 +118,7 @@ func writeAsked(flag, path string, write func(io.Writer) error) error {
 	if path == "" {
 		return nil
 	}
-	if err := writeFile(path, write); err != nil {
+	if err := writeFile(path, flag, write); err != nil {
 		return environment(fmt.Errorf("--%s: %w", flag, err))
 	}
 	return nil
@@ -155,8 +155,8 @@ func between(from, to string) (string, error) {
 	return filepath.Rel(from, to)
 }
 
-// writeFile writes a file that a call has asked for, making its folder.
-func writeFile(path string, write func(io.Writer) error) error {
+// writeFile writes a file that a call has asked for, making its folder. The command has made sure that it isReplaceable.
+func writeFile(path, format string, write func(io.Writer) error) error {
 	if err := makeFolder(filepath.Dir(path)); err != nil {
 		return err
 	}
@@ -164,7 +164,12 @@ func writeFile(path string, write func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(write(file), file.Close())
+	err = write(file)
+	if format == "markdown" && !isDescriptor(path) {
+		_, unsigned := io.WriteString(file, markdownSignature)
+		err = errors.Join(err, unsigned)
+	}
+	return errors.Join(err, file.Close())
 }
 
 // makeFolder makes a folder for a file that a call asked for, but none at the root of the file system: there it is a typing

@@ -68,6 +68,7 @@ func replayCommand(a *app) *cobra.Command {
 		if err := build.apply(s, *r.noClaims); err != nil {
 			return err
 		}
+		r.Secure(s)
 		if r.Generators > 1 && s.Faults.Overtime > 0 {
 			s.Faults.Overtime = 0
 			r.note("this replay had no overtime, because that needs a single load generator")

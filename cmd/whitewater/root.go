@@ -39,7 +39,8 @@ func newRoot(a *app) *cobra.Command {
 			return err
 		},
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			return cmp.Or(complete(cmd, a.flags, args), available(cmd, a.flags), fromEnvironment(cmd.Flags(), a.getenv), sensible(cmd))
+			return cmp.Or(complete(cmd, a.flags, args), available(cmd, a.flags), fromEnvironment(cmd.Flags(), a.getenv), sensible(cmd),
+				checkReportPaths(cmd))
 		},
 	}
 	root.SetVersionTemplate(program() + "\n")

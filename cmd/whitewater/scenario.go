@@ -57,10 +57,10 @@ func schemaFile(scenario string) string {
 	return filepath.Join(filepath.Dir(scenario), "whitewater.schema.json")
 }
 
-// writeNew writes a file that must not be there yet, except a schema, which is always replaced.
+// writeNew writes a file that must not be there yet, except an earlier schema, which is replaced.
 func writeNew(name string, data []byte) error {
 	flags := os.O_WRONLY | os.O_CREATE | os.O_EXCL
-	if name == schemaFile(name) {
+	if name == schemaFile(name) && isReplaceable(name, "schema") {
 		flags = os.O_WRONLY | os.O_CREATE | os.O_TRUNC
 	}
 	f, err := os.OpenFile(name, flags, 0o644)

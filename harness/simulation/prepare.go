@@ -68,7 +68,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 		described := *cfg.Target
 		described.Simulate.Version = cmp.Or(s.version, described.Simulate.Version)
 		cfg.Target, p.here, p.version = &described, described.Folder, described.Simulate.Version
-		p.hasSecrets = described.Compose != nil || len(described.Secrets) > 0
+		p.hasSecrets = described.Compose != nil || len(described.AllSecrets()) > 0
 	}
 	if err := fit.ProvideImages(ctx, cfg.Target, s.Building); err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -23,6 +24,10 @@ func Handshake(ctx context.Context, s *scenarios.Scenario, store *target.Store, 
 	needs, err := Needs(s, probes...)
 	if err != nil {
 		return err
+	}
+	client.Redactor = secrets.Inherited().Redactor()
+	if store != nil {
+		client.Redactor = append(secrets.Values(store.AllSecrets()).Redactor(), client.Redactor...)
 	}
 	err = client.Check(ctx, needs)
 	if _, broken := errors.AsType[*cluster.EnvironmentError](err); broken {

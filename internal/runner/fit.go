@@ -34,10 +34,16 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if err := checkLinearizable(req, &s.Load, store); err != nil {
 		return failure.Usage(err)
 	}
+	if err := checkCommands(s, store); err != nil {
+		return err
+	}
 	c.noteSecrets(store)
 	c.noteLiterals(store)
 	c.noteConns(req, store)
 	c.LeftOut = append(c.LeftOut, written.Remarks...)
+	if !req.Has("target.tls") {
+		r.Secure(s)
+	}
 	r.separate(req, c, store)
 	r.fitStorm(req, c, store)
 	r.allowOvertime(req, s, written)

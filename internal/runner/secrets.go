@@ -1,32 +1,45 @@
 package runner
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
-	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// noteSecrets warns if a target file seems to have a secret in it, because each run keeps a copy of the file.
+// noteSecrets warns of the secrets of a target file that a run can't recognize in what it keeps.
 func (c *Checked) noteSecrets(store *target.Store) {
 	if store == nil {
 		return
 	}
-	names := secrets.Exposed(store.Env)
-	if api := cmp.Or(store.Described, store.Operator); api != nil {
-		for _, call := range api.Calls {
-			names = append(names, secrets.Exposed(call.Headers)...)
-		}
-		if login := api.Calls[described.Login]; login != nil && secrets.ExposedIn(login.Send) {
-			names = append(names, described.Login)
+	if names := secrets.Union(store.Secrets, store.Literals).TooShort(); len(names) > 0 {
+		c.note("secrets with fewer than six characters can't be redacted: %s", strings.Join(names, ", "))
+	}
+}
+
+// minDistinctBytes is the length from which a secret doesn't appear in a command by chance, as the password "postgres" would.
+const minDistinctBytes = 12
+
+// checkCommands rejects a scenario whose commands have the value of a secret variable, as after the user's shell has expanded it. A run
+// must keep its commands as they are, for replays. store may be nil.
+func checkCommands(s *scenarios.Scenario, store *target.Store) error {
+	commands := s.Target.Client
+	for _, step := range s.Faults.At {
+		commands += "\n" + step.String()
+	}
+	all := secrets.Inherited()
+	if store != nil {
+		all = secrets.Union(all, store.Secrets)
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if len(all[name]) >= minDistinctBytes && strings.Contains(commands, all[name]) {
+			return failure.Usagef("a command has the value of %s, which the run would keep; put $%s in single quotes, so that it is only expanded "+
+				"when the command runs", name, name)
 		}
 	}
-	if len(names) > 0 {
-		slices.Sort(names)
-		c.note("runs keep a copy of the target file, which seems to have a secret in %s; write {env.NAME} to take it from the environment",
-			strings.Join(slices.Compact(names), ", "))
-	}
+	return nil
 }

@@ -2,6 +2,7 @@ package member
 
 import (
 	"bytes"
+	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"hash/crc32"
 	"regexp"
 	"strings"
+	"sync"
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/authpb"
@@ -16,6 +18,7 @@ import (
 	"go.etcd.io/etcd/server/v3/lease"
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"go.etcd.io/raft/v3/raftpb"
+	"golang.org/x/crypto/bcrypt"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 )
@@ -33,17 +36,25 @@ import (
 // leaseSeconds is the time to live of leases in a copy.
 const leaseSeconds = 365 * 24 * 60 * 60
 
-// Root is the user that exists whenever authentication is enabled, and RootPassword is its password in a copy.
-const (
-	Root         = "root"
-	RootPassword = "root"
-)
+// Root is the user that exists whenever authentication is enabled.
+const Root = "root"
 
-// rootHash is the bcrypt hash of RootPassword, at the lowest cost.
-const rootHash = "$2a$04$bCAvmrn4Y1fqJZ1ya98jg.huxHz9KOBgJSPLhPLUNBPcPsbYJRL/y"
+// RootPassword was the password of all copies.
+//
+// Deprecated: Use CopyPassword.
+const RootPassword = "root"
 
-// loggedRootHash is rootHash as etcd 3.5 and later write it to the log. etcd 3.4 logs the password itself.
-var loggedRootHash = base64.StdEncoding.EncodeToString([]byte(rootHash))
+// CopyPassword returns root's password in the copies that this process makes. It is random, so that no other user can log in to them.
+var CopyPassword = sync.OnceValue(rand.Text)
+
+// rootHash returns the bcrypt hash of CopyPassword, at the lowest cost.
+var rootHash = sync.OnceValue(func() []byte {
+	hash, _ := bcrypt.GenerateFromPassword([]byte(CopyPassword()), bcrypt.MinCost) // the length and the cost are valid
+	return hash
+})
+
+// loggedRootHash returns rootHash as etcd 3.5 and later write it to the log. etcd 3.4 logs the password itself.
+func loggedRootHash() string { return base64.StdEncoding.EncodeToString(rootHash()) }
 
 // Moves gives the new URL for each of the members' URLs. All others are replaced by those of Unix sockets that don't exist.
 type Moves map[string]string
@@ -132,7 +143,7 @@ func adaptUser(value []byte) ([]byte, error) {
 	if string(user.GetName()) != Root {
 		return bytes.Clone(value), nil
 	}
-	user.Password, user.Options = []byte(rootHash), &authpb.UserAddOptions{}
+	user.Password, user.Options = rootHash(), &authpb.UserAddOptions{}
 	return proto.Marshal(&user)
 }
 
@@ -172,9 +183,9 @@ func adaptRequest(r *pb.InternalRaftRequest, moves Moves) bool {
 	case r.GetLeaseCheckpoint() != nil:
 		r.LeaseCheckpoint.Checkpoints = nil
 	case r.GetAuthUserAdd().GetName() == Root:
-		r.AuthUserAdd = &pb.AuthUserAddRequest{Name: Root, Password: RootPassword, HashedPassword: loggedRootHash, Options: &authpb.UserAddOptions{}}
+		r.AuthUserAdd = &pb.AuthUserAddRequest{Name: Root, Password: CopyPassword(), HashedPassword: loggedRootHash(), Options: &authpb.UserAddOptions{}}
 	case r.GetAuthUserChangePassword().GetName() == Root && isBase64(r.GetAuthUserChangePassword().GetHashedPassword()): // otherwise, it was refused
-		r.AuthUserChangePassword = &pb.AuthUserChangePasswordRequest{Name: Root, Password: RootPassword, HashedPassword: loggedRootHash}
+		r.AuthUserChangePassword = &pb.AuthUserChangePasswordRequest{Name: Root, Password: CopyPassword(), HashedPassword: loggedRootHash()}
 	case r.GetClusterMemberAttrSet() != nil:
 		all := r.GetClusterMemberAttrSet().GetMemberAttributes().GetClientUrls()
 		for i, url := range all {

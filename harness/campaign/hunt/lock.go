@@ -47,7 +47,7 @@ func (s Store) createFolder(state *State) error {
 		return err
 	}
 	for name, n := state.name, 2; ; n++ {
-		if err := os.Mkdir(s.folder(state), 0o755); !errors.Is(err, fs.ErrExist) {
+		if err := os.Mkdir(s.folder(state), 0o700); !errors.Is(err, fs.ErrExist) {
 			return err
 		}
 		state.name = fmt.Sprint(name, "-", n)

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
@@ -34,9 +35,10 @@ const killTimeout = 30 * time.Second
 
 // commands runs the user's commands on this machine, in the current folder.
 type commands struct {
-	cluster *cluster.Cluster
-	run     *store.Run
-	discard bool // their output, because it may show the user's data
+	cluster  *cluster.Cluster
+	run      *store.Run
+	redactor secrets.Redactor
+	discard  bool // their output, because it may show the user's data
 }
 
 // executor returns what runs the commands of faults, or nil if the run has no folder for their output.
@@ -45,7 +47,7 @@ func executor(run *live.Run) nemesis.Execute {
 		return nil
 	}
 	c := run.Cluster
-	return commands{cluster: c, run: run.Folder, discard: c.Data != nil && c.Data.Private}.execute
+	return commands{cluster: c, run: run.Folder, redactor: run.Redactor, discard: c.Data != nil && c.Data.Private}.execute
 }
 
 // execute implements nemesis.Execute.
@@ -55,7 +57,7 @@ func (c commands) execute(ctx context.Context, step int, command string, hit nem
 		return nil, err
 	}
 	family := rand.Text()
-	if err := errors.Join(c.run.Own(procs.Family, family), os.MkdirAll(c.run.File(CommandsFolder), 0o755)); err != nil {
+	if err := errors.Join(c.run.Own(procs.Family, family), os.MkdirAll(c.run.File(CommandsFolder), 0o700)); err != nil {
 		return nil, err
 	}
 	log := c.run.File(fmt.Sprintf("%s/%d.log", CommandsFolder, step))
@@ -87,7 +89,7 @@ func (c commands) output(p *procs.Process) (lines []string) {
 		return []string{"(the output may show your data, so it isn't kept without --reveal)"}
 	}
 	for _, line := range p.Tail(outputLines) {
-		lines = append(lines, summary.Clip(line, outputWidth))
+		lines = append(lines, summary.Clip(c.redactor.Redact(line), outputWidth))
 	}
 	return lines
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // slowedByAssertions warns that the latencies are not those of a store in normal operation.
@@ -49,6 +50,12 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	if sum.Exit == reports.ExitEnvironment && checker.Shortage(r.History) == "" { // a shortage explains what else went wrong
 		sum.Problem = r.problem
 	}
+	if r.stored && losesViolation(r.Run, results) {
+		opts.Warnings = append(opts.Warnings, errKeepsViolation.Error())
+		sum = tally.Summarise(results, opts)
+		sum.Unwritten = errKeepsViolation
+		return sum, nil
+	}
 	err = dropData(r.Run, keep, sum.Exit)
 	sum.Kept = keptData(r.Run)
 	r.Run.FreeReserve()
@@ -72,6 +79,15 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	}
 	sum.Unwritten = err
 	return sum, nil
+}
+
+var errKeepsViolation = errors.New("the run keeps its stored violation, because some checks couldn't decide this time")
+
+// losesViolation reports whether a run's stored violation would be replaced by results that neither confirm nor refute it, as when a
+// check runs out of time on a slower machine.
+func losesViolation(run *store.Run, results []checker.Result) bool {
+	entry, _ := store.EntryOf(run.Path())
+	return entry.Verdict == reports.Word(reports.ExitViolation) && checker.Overall(results) == checker.Unknown
 }
 
 // Summarise is Judge without any change to the run's folder.

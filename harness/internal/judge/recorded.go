@@ -2,6 +2,7 @@ package judge
 
 import (
 	"context"
+	"errors"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -89,5 +90,12 @@ func Note(r *Recorded, texts ...string) { r.warnings = append(r.warnings, texts.
 // real members from some of these disks, and adds the results to the evidence, for the check power-cuts.
 func (r *Recorded) PowerCuts(ctx context.Context, s *scenarios.Scenario, driver cluster.Driver) error {
 	check := powercut.Check{Folder: r.Run, History: r.History, Scenario: s, Driver: driver, Client: r.Client}
-	return check.Run(ctx)
+	err := check.Run(ctx)
+	if r.stored { // it keeps its own evidence
+		return errors.Join(err, r.Run.Finish())
+	}
+	if err != nil {
+		return err
+	}
+	return check.SaveDisks()
 }

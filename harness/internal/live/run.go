@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -68,6 +69,8 @@ type Run struct {
 
 	// Background has the goroutines that outlast the load.
 	Background sync.WaitGroup
+	// Redactor removes the run's secrets from the output of other programs.
+	Redactor secrets.Redactor
 }
 
 // Access says how a run reaches a store that has a client program, or data of its own. The zero value is for the cluster's own clients.

@@ -4,21 +4,8 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/fit"
 )
-
-// FirstKeys returns some of the keys with which a plan's workloads begin.
-func FirstKeys(plan *Plan) (keys []string) {
-	const samples, keysPerLoad = 200, 10
-	for _, l := range plan.Loads {
-		limit := len(keys) + keysPerLoad
-		for _, r := range SampleRequests(plan, l, samples) {
-			if r.Key != "" && len(keys) < limit && !slices.Contains(keys, r.Key) {
-				keys = append(keys, r.Key)
-			}
-		}
-	}
-	return keys
-}
 
 // SampleRequests returns up to count requests that a worker of a load might send. It doesn't see those that depend on earlier answers.
 func SampleRequests(plan *Plan, l Load, count int) (requests []history.Request) {
@@ -40,4 +27,10 @@ func SampleRequests(plan *Plan, l Load, count int) (requests []history.Request) 
 		requests = append(requests, request)
 	}
 	return requests
+}
+
+// LoadCompacts reports whether a plan's workloads or its listed requests have compactions.
+func LoadCompacts(plan *Plan) bool {
+	return slices.ContainsFunc(plan.Loads, func(l Load) bool { return l.Params.Uses("compact") }) ||
+		slices.Contains(fit.KindsOf(plan.Requests), history.Compact)
 }

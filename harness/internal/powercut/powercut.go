@@ -56,7 +56,7 @@ type Check struct {
 	dir string
 }
 
-// Run adds what power cuts would have left of the members' data to the evidence, and stores it.
+// Run adds what power cuts would have left of the members' data to the evidence.
 func (c *Check) Run(ctx context.Context) error {
 	if c.Driver.PowerCuts == nil {
 		return ErrNoPowerCuts
@@ -72,7 +72,7 @@ func (c *Check) Run(ctx context.Context) error {
 	if err := c.start(ctx); err != nil {
 		return fmt.Errorf("start members after a power cut: %w", err)
 	}
-	return c.saveDisks()
+	return nil
 }
 
 // start starts members after the power cuts that are worth it.
@@ -226,8 +226,8 @@ func ask(ctx context.Context, c *cluster.Cluster, node history.NodeID, cut check
 	return start
 }
 
-// saveDisks keeps what is known of the members' disks, so that the run can be judged again without reading its log.
-func (c *Check) saveDisks() error {
+// SaveDisks keeps what is known of the members' disks, so that the run can be judged again without reading its log.
+func (c *Check) SaveDisks() error {
 	disks := map[history.NodeID]*history.Disk{}
 	for _, e := range c.History.Evidence {
 		if e.Disk != nil {

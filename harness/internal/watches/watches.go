@@ -66,9 +66,7 @@ func (s *Set) Observe(ctx context.Context) {
 
 // compacts reports whether the load or the faults compact the store.
 func compacts(p *plans.Plan) bool {
-	return slices.ContainsFunc(p.Loads, func(l plans.Load) bool { return l.Params.Uses("compact") }) ||
-		slices.Contains(fit.KindsOf(p.Requests), history.Compact) ||
-		slices.ContainsFunc(p.Schedule, func(s nemesis.Step) bool { return s.Does(history.Compacts) })
+	return plans.LoadCompacts(p) || slices.ContainsFunc(p.Schedule, func(s nemesis.Step) bool { return s.Does(history.Compacts) })
 }
 
 // Open keeps a watch open until ctx ends. The channel is closed when the member has answered, so that the next request comes after that.

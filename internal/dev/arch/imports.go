@@ -127,6 +127,7 @@ var doors = map[string][]string{
 	"github.com/HdrHistogram":           {"reports"},
 	"github.com/google/pprof":           {"internal/simulation/work"},
 	"github.com/prometheus/common":      {"cluster/etcd"},
+	"golang.org/x/crypto":               {"cluster/etcd/member"},
 	"golang.org/x/mod":                  {"internal/source/gomod"},
 	"golang.org/x/perf":                 {"reports"},
 	"k8s.io":                            {"cluster/kube"},

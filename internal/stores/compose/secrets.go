@@ -3,7 +3,6 @@ package compose
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -39,14 +38,7 @@ func (p *Project) findSecrets() secrets.Values {
 	found := secrets.Values{}
 	add := func(name, secret string) {
 		for line := range strings.Lines(secret) { // logs are redacted line by line
-			if line = strings.TrimSpace(line); line == "" || slices.Contains(slices.Collect(maps.Values(found)), line) {
-				continue
-			}
-			key := name
-			for number := 2; found[key] != ""; number++ { // members may also have different values
-				key = fmt.Sprint(name, "_", number)
-			}
-			found[key] = line
+			found.Add(name, strings.TrimSpace(line))
 		}
 	}
 	for _, v := range p.envFiles { // a server that reads such a file itself may take a value as it is written, or as Compose does

@@ -81,15 +81,14 @@ func PlainKey(key string) string {
 
 // ShareStore prepares the clients for a store that others have used. No request may be in flight.
 //
-// Keys are plain, because trying slashes crashes some stores. {request} and {client} continue from a random number, because the store
-// would drop a request with an earlier client's numbers as a duplicate. They still fit into a signed 32-bit field.
+// {request} and {client} continue from a random number, because the store would drop a request with an earlier client's numbers as a
+// duplicate. They still fit into a signed 32-bit field.
 func (all *Clients) ShareStore() {
 	const lowest, choices = 1 << 29, 1 << 30
 	var random [4]byte
 	rand.Read(random[:])
 	start := lowest + int64(binary.BigEndian.Uint32(random[:])%choices)
 
-	all.UsePlainKeys()
 	all.requests.Store(start)
 	all.sessions.mu.Lock()
 	defer all.sessions.mu.Unlock()

@@ -33,7 +33,14 @@ type redaction struct {
 // Redactor returns one that recognizes the values as they are, in hex, and in base64, with any mix of JSON, URL, HTML, and C escapes.
 func (all Values) Redactor() (r Redactor) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		r = r.With(all[name], "{env."+name+"}")
+		value, placeholder := all[name], "{env."+name+"}"
+		r = r.With(value, placeholder)
+		if !strings.Contains(value, "\n") {
+			continue
+		}
+		for line := range strings.Lines(value) { // logs are redacted line by line
+			r = r.With(strings.TrimSpace(line), placeholder)
+		}
 	}
 	return r
 }
@@ -52,6 +59,9 @@ func (r Redactor) With(value, placeholder string) Redactor {
 
 // Redact replaces each secret in a text with its placeholder. Secrets can share a prefix, so all are located before any is replaced.
 func (r Redactor) Redact(text string) string {
+	if len(r) == 0 {
+		return text
+	}
 	type match struct {
 		start, end  int
 		placeholder string
@@ -72,6 +82,14 @@ func (r Redactor) Redact(text string) string {
 		done = max(done, m.end)
 	}
 	return redacted.String() + text[done:]
+}
+
+// RedactLines redacts lines in place, and returns them.
+func (r Redactor) RedactLines(lines []string) []string {
+	for i := range lines {
+		lines[i] = r.Redact(lines[i])
+	}
+	return lines
 }
 
 // encodings includes the three ways in which a value can be aligned within a longer base64 text.

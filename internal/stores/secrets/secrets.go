@@ -1,4 +1,4 @@
-// Package secrets takes the passwords and tokens of a target file from the environment, and keeps them out of what a run stores.
+// Package secrets finds the passwords and tokens of a run, and keeps them out of what a run stores.
 package secrets
 
 import (
@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Values are those of the environment variables that a target file names as {env.NAME}. A variable that isn't set is empty.
+// Values are secrets by their names, which are those of environment variables where possible. A variable that isn't set is empty.
 type Values map[string]string
 
 var placeholder = regexp.MustCompile(`\{env\.([A-Z_][A-Za-z0-9_]*)(\.hex|\.base64)?\}`)
@@ -24,6 +24,29 @@ func In(texts ...string) (all Values) {
 		all[found[1]] = os.Getenv(found[1])
 	}
 	return all
+}
+
+// Union returns all secrets of several sets. If different ones have the same name, the later ones get a number.
+func Union(sets ...Values) Values {
+	all := Values{}
+	for _, set := range sets {
+		for _, name := range slices.Sorted(maps.Keys(set)) {
+			all.Add(name, set[name])
+		}
+	}
+	return all
+}
+
+// Add adds a secret unless it is empty or known. If its name is taken, it gets a number.
+func (all Values) Add(name, secret string) {
+	if secret == "" || slices.Contains(slices.Collect(maps.Values(all)), secret) {
+		return
+	}
+	key := name
+	for number := 2; all[key] != ""; number++ {
+		key = fmt.Sprint(name, "_", number)
+	}
+	all[key] = secret
 }
 
 // Check returns an error if a variable is missing.
@@ -51,23 +74,4 @@ func (all Values) InScript(script string) string {
 		script = strings.ReplaceAll(script, "{env."+name+"}", `'"$`+name+`"'`)
 	}
 	return script
-}
-
-var secretName = regexp.MustCompile(`(?i)authorization|cookie|passw|secret|token|credential|(api|access|private)[_-]?key`)
-
-// Exposed returns the names of the headers or variables that seem to have a secret in the target file itself.
-func Exposed(values map[string]string) (names []string) {
-	for name, value := range values {
-		if secretName.MatchString(name) && value != "" && !strings.Contains(value, "{") {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-var passwordWord = regexp.MustCompile(`(?i)passw|secret|(^|\s)auth\s`)
-
-// ExposedIn reports whether the text of a login seems to have a password in the target file itself.
-func ExposedIn(login string) bool {
-	return passwordWord.MatchString(login) && !placeholder.MatchString(login) && !strings.Contains(login, "{init")
 }

@@ -1,6 +1,7 @@
 package secrets_test
 
 import (
+	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -27,12 +28,32 @@ func TestMissingSecret(t *testing.T) {
 	}
 }
 
-func TestPasswordsInLogins(t *testing.T) {
-	for login, want := range map[string]bool{
-		"AUTH hunter2": true, `POST /login {"password": "hunter2"}`: true, "AUTH {env.PASSWORD}": false, "POST /auth/cert": false,
+func TestSecretsThatAreWrittenOut(t *testing.T) {
+	for text, want := range map[string]string{
+		"AUTH hunter2":                         "map[AUTH:hunter2]",
+		"AUTH admin hunter2":                   "map[AUTH:hunter2]",
+		`POST /login {"password": "hunter 2"}`: "map[PASSWORD:hunter 2]",
+		"GET /kv/{key}?api_key=hunter2&x=1":    "map[API_KEY:hunter2]",
+		"server --requirepass hunter2 --x":     "map[REQUIREPASS:hunter2]",
+		"server --admin-token=hunter2":         "map[ADMIN_TOKEN:hunter2]",
+		"backup = s3://admin:hunter2@archive":  "map[PASSWORD:hunter2]",
+		"Authorization: Bearer hunter2":        "map[AUTHORIZATION:hunter2]",
+
+		"AUTH {env.PASSWORD}": "map[]", "POST /auth/cert": "map[]", "--password-file /etc/word --token-ttl=300000": "map[]",
+		"--initial-cluster-token cluster-1 --auth-token simple": "map[]", `--password "$WORD" --no-token --verbose`: "map[]",
+		`{"token": "{login.token}"}`: "map[]",
 	} {
-		if got := secrets.ExposedIn(login); got != want {
-			t.Errorf("%s: got %t", login, got)
+		found := secrets.Values{}
+		if found.FindIn(text); fmt.Sprint(found) != want {
+			t.Errorf("%s: got %v, want %s", text, found, want)
 		}
+	}
+}
+
+func TestInheritedSecrets(t *testing.T) {
+	t.Setenv("DEPLOY_TOKEN", "first-line\nsecond-line")
+	t.Setenv("DEPLOY_TOKEN_FILE", "token.txt")
+	if got := secrets.Inherited().Redactor().Redact("second-line of token.txt"); got != "{env.DEPLOY_TOKEN} of token.txt" {
+		t.Errorf("got %q", got)
 	}
 }

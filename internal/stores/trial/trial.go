@@ -30,11 +30,9 @@ type Store struct {
 	DeletesAndSwaps bool
 	Waiting         func(what string)
 	Serving         func() // is called when the store has served its first request; nil = not needed
-	// LoadKeys are some keys of the load. If one of them has a value, the trial ends with ErrUsed; nil = it doesn't look for old data.
-	LoadKeys []string
-	Running  bool // Whitewater hasn't started the store
-	Budget   *storebudget.Budget
-	Reach    func(history.NodeID) (cluster.Way, error)
+	Running         bool   // Whitewater hasn't started the store
+	Budget          *storebudget.Budget
+	Reach           func(history.NodeID) (cluster.Way, error)
 }
 
 // Outcome is what a trial has found out.
@@ -78,12 +76,12 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	if err := t.connect(ctx, s.Dial); err != nil {
 		return Outcome{}, err
 	}
-	steps := []func(context.Context) error{t.awaitRead, t.findOldData, t.awaitWrite, t.readEverywhere, t.writeEverywhere}
+	steps := []func(context.Context) error{t.awaitRead, t.awaitWrite, t.readEverywhere, t.writeEverywhere}
 	switch ranges := s.supports(history.Range); { // they would show the key
 	case s.BuiltIn != nil:
 		t.api = s.BuiltIn.API
 		steps = []func(context.Context) error{
-			t.awaitWrite, t.readAbsent, t.findOldData, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.checkVersions, t.rehearse,
+			t.awaitWrite, t.readAbsent, t.readEverywhere, t.writeEverywhere, t.swap, t.delete, t.checkVersions, t.rehearse,
 		}
 		if s.Running {
 			steps = slices.Insert(steps, 0, t.awaitResponse, t.findShards, t.checkCleanup)
@@ -93,7 +91,7 @@ func Run(ctx context.Context, s Store) (Outcome, error) {
 	case ranges && s.supports(history.Delete):
 		steps = append(steps, t.delete)
 	case ranges:
-		steps = []func(context.Context) error{t.awaitRead, t.findOldData, t.readEverywhere}
+		steps = []func(context.Context) error{t.awaitRead, t.readEverywhere}
 	}
 	for i, step := range steps {
 		if err := step(ctx); err != nil {

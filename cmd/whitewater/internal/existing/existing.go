@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -125,7 +126,13 @@ func (e *Cluster) useEtcd(s *scenarios.Scenario, described *target.Store, access
 	if described != nil {
 		e.Driver = driverOf(described, s.Load.Level, connect)
 	}
+	e.keepSecret(access)
 	return nil
+}
+
+// keepSecret adds the password to the secrets of the driver's runs.
+func (e *Cluster) keepSecret(access etcd.Access) {
+	e.Driver.Secrets = secrets.Union(e.Driver.Secrets, secrets.Values{"WHITEWATER_PASSWORD": access.Password})
 }
 
 func sameTarget(a, b scenarios.Target) bool {

@@ -156,7 +156,8 @@ func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, 
 	if program.BuiltIn == nil {
 		return program, nil
 	}
-	program.BuiltIn.ShareStore() // as in every run with a key prefix
+	program.BuiltIn.ShareStore()
+	program.BuiltIn.UsePlainKeys() // as in the run
 	if budget := storebudget.From(ctx); budget != nil {
 		program.BuiltIn.Pool, program.BuiltIn.Budget = &budget.Connections, budget
 	}

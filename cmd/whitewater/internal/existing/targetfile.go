@@ -39,8 +39,8 @@ func WithoutLaunch(s *target.Store) {
 	if call := api.DefaultDelete(); call != nil && api.Calls[described.Delete] == nil {
 		api.Calls[described.Delete], api.AssumesDelete = call, true
 	}
-	api.Secrets = secrets.In(api.Templates()...)
-	s.Described, s.Secrets = &api, api.Secrets
+	s.Described, s.Secrets = &api, secrets.In(api.Templates()...)
+	api.Secrets = s.RequestSecrets()
 }
 
 // useTargetFile sets the driver for a store that a built-in client or a client program talks to.
@@ -59,6 +59,7 @@ func (e *Cluster) useTargetFile(s *scenarios.Scenario, store *target.Store, acce
 	e.Driver = driverOf(store, s.Load.Level, func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		return e.borrowStore(ctx, all, debt, spec.Complete())
 	})
+	e.keepSecret(access)
 	return nil
 }
 
@@ -113,7 +114,7 @@ func driverOf(store *target.Store, level string, connect func(context.Context, c
 		store.ApplyLevel(c, claimed)
 		return c, nil
 	}
-	return cluster.Driver{Name: store.Name, Profile: store.Driver(level).Profile, Launch: launch}
+	return cluster.Driver{Name: store.Name, Secrets: store.AllSecrets(), Profile: store.Driver(level).Profile, Launch: launch}
 }
 
 // borrowStore is borrow for a store without etcd's API. The run gets a key prefix of its own, and a journal of the keys that it writes.

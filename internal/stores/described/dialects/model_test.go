@@ -106,7 +106,7 @@ func (m *model) decide(node history.NodeID, r request) event {
 }
 
 // inTrial reports whether a request is one of those before the load, which a healthy cluster answers.
-func (m *model) inTrial(r request) bool { return strings.HasPrefix(r.key, "whitewater") }
+func (m *model) inTrial(r request) bool { return strings.Contains(r.key, "whitewater") }
 
 func (m *model) elect() {
 	m.term++

@@ -1,0 +1,44 @@
+package harness
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/store"
+)
+
+// foreignLogs are the patterns of the logs that can quote other programs, apart from those of members, which their driver redacts.
+var foreignLogs = []string{ClientsFolder + "/*.log", CommandsFolder + "/*.log", ClientLogFile, GeneratorsLog, LogFile}
+
+// redactor returns one for all secrets of the run: the driver's, and those that other programs inherit from this one.
+func (cfg Config) redactor() secrets.Redactor {
+	return secrets.Union(cfg.Driver.Secrets, secrets.Inherited()).Redactor()
+}
+
+// guardLogs returns a function that redacts the logs of a run once they are closed. Until then, whitewater cleanup would remove the output
+// of its client programs and commands.
+func guardLogs(run *store.Run, redactor secrets.Redactor) (redact func() error, err error) {
+	if len(redactor) == 0 {
+		return func() error { return nil }, nil
+	}
+	declare := func(kind string) error {
+		return errors.Join(run.Own(kind, ClientsFolder), run.Own(kind, CommandsFolder))
+	}
+	return func() error {
+		var errs []error
+		for _, pattern := range foreignLogs {
+			names, _ := fs.Glob(os.DirFS(run.Path()), pattern) // the pattern is right
+			for _, name := range names {
+				errs = append(errs, procs.RewriteLog(run.File(name), redactor.Redact))
+			}
+		}
+		if err := errors.Join(errs...); err != nil {
+			return err
+		}
+		return declare(secrets.Redacted)
+	}, declare(cluster.PrivateFiles)
+}
