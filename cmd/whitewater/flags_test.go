@@ -61,7 +61,7 @@ var trials = map[string]string{
 	"cacert": "$IN/none.pem", "cert": "$IN/none.pem", "key": "$IN/none.pem", "password": "secret", "password-file": "$IN/none",
 	// Checks
 	"seed": "7777777", "expect": "violation", "checks": "durable", "checker-timeout": "7s", "checker-memory": "7GiB", "evidence": "false", "strict": "true",
-	"lifetimes": "true", "power-cuts": "true", "claim": "leader_changes<7", "no-claims": "true", "allow": "unknown", "stream": "true",
+	"accepted": "known", "lifetimes": "true", "power-cuts": "true", "claim": "leader_changes<7", "no-claims": "true", "allow": "unknown", "stream": "true",
 	"stop-on-violation": "true", "stop-grace": "7s with --stop-on-violation", "stop-on-missed-claim": "true",
 	"failed-cas": "differed", "initial": "0", "order": "time",
 	// Several runs
