@@ -21,20 +21,26 @@ import (
 
 // Provide builds the programs that a store lacks for a run in real time, from the packages that its target file names for simulations,
 // and the images of its Compose file.
-func Provide(ctx context.Context, store *target.Store) (err error) {
+func Provide(ctx context.Context, store *target.Store) error {
 	if err := ProvideImages(ctx, store, nil); err != nil {
 		return err
 	}
-	if pkg := store.Simulate.Server; pkg != "" && absent(store, store.Command[0]) {
+	if store.Simulate.Server != "" && absent(store, store.Command[0]) {
 		if store.Simulate.Version != "" {
 			return &cluster.EnvironmentError{Doing: "build " + store.Name, Err: errors.New("simulate.version only applies to simulations"),
 				Hint: "add --simulate, or build " + store.Command[0] + " yourself"}
 		}
-		if store.Built.Server, err = buildPackage(ctx, store.Folder, pkg, store.Simulate.Tags); err != nil {
+		if err := BuildServer(ctx, store); err != nil {
 			return err
 		}
 	}
 	return provideClient(ctx, store, false)
+}
+
+// BuildServer builds the package of a store's server, which then takes the place of the program in its command.
+func BuildServer(ctx context.Context, store *target.Store) (err error) {
+	store.Built.Server, err = buildPackage(ctx, store.Folder, store.Simulate.Server, store.Simulate.Tags)
+	return err
 }
 
 // provideClient builds the package of a store's client, if the store has no other one, or if its runs are simulated.

@@ -169,3 +169,18 @@ func TestTheBaseKeepsWorkloadsThatHuntsDoNotDrawByDefault(t *testing.T) {
 		t.Errorf("got the load %v %v", load.Workloads, load.Mix)
 	}
 }
+
+func TestABenchmarkDoesNotUseAStaleBinary(t *testing.T) {
+	tier.Slow(t, "it compiles both builds")
+	r, s := &runner.Runner{Root: "runs"}, enter(t, "echo /store >.gitignore; branch; go build -o store ./server; edit")
+	pair, err := Find(t.Context(), r, s, "main")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := pair.rebuild(t.Context(), pair.New, pair.now.store); err != nil {
+		t.Fatal(err)
+	}
+	if store, err := r.Store(pair.New.Target.Name); err != nil || store.Built.Server == "" {
+		t.Errorf("runs would start the binary from before the edit: %v", err)
+	}
+}

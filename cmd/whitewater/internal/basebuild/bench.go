@@ -3,6 +3,7 @@ package basebuild
 import (
 	"bytes"
 	"context"
+	"debug/buildinfo"
 	"fmt"
 	"maps"
 	"path"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -33,10 +35,25 @@ func (p *Pair) build(ctx context.Context, s *scenarios.Scenario, store *target.S
 	if err := buildCheckout(ctx, &s.Target, p.runner.Simulator.Building); err != nil {
 		return err
 	}
-	if store != nil && store.Simulate.Server != "" && exists(runner.ProgramOf(store)) {
-		p.warn("%s of %s exists, so it wasn't built again", store.Command[0], s.Target.Name)
+	if err := p.rebuild(ctx, s, store); err != nil {
+		return err
 	}
 	return p.runner.Build(ctx, s)
+}
+
+// rebuild has a side's runs use a new build of its server, if a Go binary of it already exists. That one may lack the change.
+func (p *Pair) rebuild(ctx context.Context, s *scenarios.Scenario, store *target.Store) error {
+	if store == nil || store.Simulate.Server == "" || store.Simulate.Version != "" || !strings.HasPrefix(store.Command[0], "{here}/") {
+		return nil
+	}
+	if _, err := buildinfo.ReadFile(runner.ProgramOf(store)); err != nil { // it is a script, or Build makes it
+		return nil
+	}
+	shared, err := p.runner.ReadStore(s.Target.Name)
+	if err == nil {
+		err = fit.BuildServer(ctx, shared)
+	}
+	return runner.WithCode(ctx, err)
 }
 
 // checkDifferent refuses two sides that can't differ because they start one program, and warns of two that happen to be
