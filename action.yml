@@ -159,6 +159,7 @@ runs:
         BASE: ${{ inputs.base }}
         ARGS: ${{ inputs.args }}
         STORE: ${{ inputs.store }}
+        SUFFIX: ${{ steps.job.outputs.suffix }}
       # xargs splits ARGS into words as a shell would, but runs nothing that is in them.
       run: |
         if [ -n "$BASE" ]; then set -- "${COMMAND:-hunt}" --base "$BASE"; else set -- "${COMMAND:-run}"; fi
@@ -168,7 +169,7 @@ runs:
           hunt) [ -z "$SCENARIO" ] || { echo "scenario: a hunt generates its own; remove $SCENARIO, or set command to bench" >&2; exit 64; } ;;
           *) echo "command: expected run, hunt, or bench, got $1" >&2; exit 64 ;;
         esac
-        set -- "$@" --store "$STORE" --junit whitewater-junit.xml
+        set -- "$@" --store "$STORE" --junit "whitewater-junit${SUFFIX-}.xml"
         words=$(printf '%s\n' "$ARGS" | xargs printf '%s\n') || exit 64
         if [ -n "$words" ]; then
           while IFS= read -r word; do set -- "$@" "$word"; done <<<"$words"
@@ -221,5 +222,5 @@ runs:
           !${{ inputs.store }}/current
           !${{ inputs.store }}/*/latest
           !${{ inputs.store }}/*/current
-          whitewater-junit.xml
+          whitewater-junit${{ steps.job.outputs.suffix }}.xml
         include-hidden-files: false

@@ -25,9 +25,10 @@ func TestActionArguments(t *testing.T) {
 	step := actionStep(t, "run")
 	const usual = "--store|runs|--junit|whitewater-junit.xml|"
 	for want, inputs := range map[string][]string{
-		"run|register-chaos|" + usual:                                 nil,
-		"hunt|--base|main|" + usual + "$(false)|*|":                   {"BASE=main", "ARGS=$(false)\n*"},
-		"bench|--base|main|calm|" + usual + "--claim|read.p50 < +5%|": {"COMMAND=bench", "BASE=main", "SCENARIO=calm", "ARGS=--claim 'read.p50 < +5%'"},
+		"run|register-chaos|" + usual:                                     nil,
+		"hunt|--base|main|" + usual + "$(false)|*|":                       {"BASE=main", "ARGS=$(false)\n*"},
+		"bench|--base|main|calm|" + usual + "--claim|read.p50 < +5%|":     {"COMMAND=bench", "BASE=main", "SCENARIO=calm", "ARGS=--claim 'read.p50 < +5%'"},
+		"run|register-chaos|--store|runs|--junit|whitewater-junit-2.xml|": {"SUFFIX=-2"},
 		"": {"ARGS=--claim 'open"},
 	} {
 		cmd := exec.Command(bash, "-eo", "pipefail", "-c", `go() { echo "$GOPATH"; }`+"\n"+step)
