@@ -39,7 +39,7 @@ func (a abandoned) step(f *check.Findings, w *check.Window, kind history.Kind) {
 	for _, op := range w.Due {
 		switch r := &op.Request; {
 		case r.Kind == kind:
-			key := fmt.Sprintf("%s/%x", r.Key, r.Lease)
+			key := check.ContenderKey(r)
 			if delete(a, key); op.Result.Error == history.DeadlineExceeded && op.Return-op.Call >= leastWait {
 				a[key] = op
 			}

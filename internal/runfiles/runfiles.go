@@ -21,7 +21,7 @@ type Files map[string][]byte
 func Read(folder fs.FS) (Files, error) {
 	files := Files{}
 	return files, fs.WalkDir(folder, ".", func(name string, entry fs.DirEntry, err error) error {
-		if data, _ := path.Match("nodes/*/"+machine.Data, name); data {
+		if data, _ := path.Match("nodes/*/"+machine.Data, name); data && entry.IsDir() {
 			return fs.SkipDir
 		}
 		if err == nil && entry.Type().IsRegular() && name != store.OwnedFile {
