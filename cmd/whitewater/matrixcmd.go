@@ -64,9 +64,6 @@ func (r *running) possible(all []scenarios.Cell, checked []runner.CheckedCell, l
 		}
 		r.untested.add(c.Name, c.Checked.Gaps()...)
 	}
-	if left := len(impossible); left > 0 {
-		r.note(fmt.Sprintf("%d of the %d cells were skipped, because they aren't possible here", left, len(all)))
-	}
 	return slices.DeleteFunc(slices.Clone(all), func(c scenarios.Cell) bool { return impossible[c.Scenario] })
 }
 
@@ -153,7 +150,13 @@ func matrixRun(a *app) *cobra.Command {
 		if !r.Simulated && *shard == "" {
 			page.Compare = comparing(all, r.Root)
 		}
-		return a.series(cmd.Context(), r, series.Matrix(page, all), *budget)
+		matrix := series.Matrix(page, all)
+		for _, c := range checked {
+			if c.Impossible != nil {
+				matrix.Impossible = append(matrix.Impossible, c.Name)
+			}
+		}
+		return a.series(cmd.Context(), r, matrix, *budget)
 	}
 	return cmd
 }

@@ -68,6 +68,11 @@ func (s *Series) withMissing() (all []*summary.Summary) {
 		sum.Reason = "not started: the budget ran out, or the command was interrupted"
 		all = append(all, sum)
 	}
+	for _, name := range s.Impossible {
+		sum := missing(name, "")
+		sum.Reason = "not started: it isn't possible here"
+		all = append(all, sum)
+	}
 	if len(all) == 0 {
 		sum := missing(s.What, "")
 		sum.Reason = "no run was executed"
@@ -172,6 +177,9 @@ func (s *Series) table() (rows [][]string) {
 	for _, name := range s.left() {
 		rows = append(rows, []string{"?", s.label(name), "NOT BEGUN", "", ""})
 	}
+	for _, name := range s.Impossible {
+		rows = append(rows, []string{"?", s.label(name), "NOT POSSIBLE", "", ""})
+	}
 	return rows
 }
 
@@ -238,7 +246,7 @@ func titled(r campaign.Result) string {
 }
 
 func (s *Series) tally() string {
-	return fmt.Sprintf("%d of %d passed, exit %d", s.passed(), len(s.results)+len(s.left()), s.exit())
+	return fmt.Sprintf("%d of %d passed, exit %d", s.passed(), len(s.results)+len(s.left())+len(s.Impossible), s.exit())
 }
 
 func (s *Series) warning() string { return notAgain(s.Replays, s.results...) }

@@ -21,11 +21,12 @@ type Series struct {
 	Replays   string // the run whose violation is expected to show again; "" = none
 	Again     string // the command that runs the series again, without a budget; "" = there is none
 	// Gaps says what the store or this machine doesn't allow, as entries of a coverage record. Untested has more of that, as text.
-	Gaps     []history.Coverage
-	Untested []string
-	Allow    []string // with "unknown", jobs that were not begun don't keep the series from passing
-	Page     *Page    // shows all cells of a matrix; nil = there is none
-	Width    int      // of the terminal; 0 = there is none
+	Gaps       []history.Coverage
+	Untested   []string
+	Impossible []string // the names of the cells that this machine or a simulation doesn't allow; they keep the series from passing
+	Allow      []string // with "unknown", jobs that were not begun or are impossible don't keep the series from passing
+	Page       *Page    // shows all cells of a matrix; nil = there is none
+	Width      int      // of the terminal; 0 = there is none
 
 	endless bool // jobs that were not begun are not missing
 	repeats bool // the jobs only differ in their seeds
@@ -117,7 +118,7 @@ func (s *Series) exit() int {
 		}
 		codes = append(codes, code)
 	}
-	if (len(s.left()) > 0 || len(s.results) == 0) && !slices.Contains(s.Allow, "unknown") {
+	if (len(s.left())+len(s.Impossible) > 0 || len(s.results) == 0) && !slices.Contains(s.Allow, "unknown") {
 		codes = append(codes, reports.ExitUnknown)
 	}
 	return reports.Worst(codes...)
