@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -66,12 +67,33 @@ func (h *Hunt) coverage() []history.Coverage {
 		}
 	}
 	all = slices.Concat(all, h.skippedSeeds(), skipped(h.opts.Space))
+	all = append(all, h.unmetRequests(all)...)
 	for i := range all {
 		if !all[i].Short() {
 			all[i].Optional, all[i].Gap = false, ""
 		}
 	}
 	return all
+}
+
+// unmetRequests returns a blocking entry for the faults, workloads, and checks that the user has named, and that no run has tested. record
+// has the reasons, as optional gaps.
+func (h *Hunt) unmetRequests(record []history.Coverage) []history.Coverage {
+	space := h.opts.Space
+	if len(space.Requested) == 0 || space.Programs == OnlyPrograms {
+		return nil
+	}
+	untested := h.search.Unreached()
+	for _, c := range record {
+		if c.Got == 0 && c.Short() && slices.Contains([]string{capability.PossibleEntry, "effects", "records"}, c.Name) {
+			untested = union(untested, strings.Split(c.Subject(), ", "))
+		}
+	}
+	unmet := slices.DeleteFunc(untested, func(name string) bool { return !slices.Contains(space.Requested, name) })
+	if len(unmet) == 0 {
+		return nil
+	}
+	return []history.Coverage{{Name: "requests", Needed: 1, Gap: "no run has tested " + strings.Join(unmet, ", ")}}
 }
 
 // skippedSeeds returns an entry for each of the user's seed files that hasn't run as it is written.

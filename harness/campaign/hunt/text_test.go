@@ -20,10 +20,10 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// crowdedGate returns a gate with three accepted bugs, an old one, and nine gaps. None of that keeps it from passing.
+// crowdedGate returns a gate with three accepted bugs, an old one, and ten gaps. None of that keeps it from passing.
 func crowdedGate(t *testing.T) *Hunt {
 	opts := gateOptions(t, 1)
-	opts.Width, opts.SameAnswers, opts.Space.Requested = 80, true, []string{"pause", "grey-leader"}
+	opts.Width, opts.SameAnswers, opts.Space.Requested = 80, true, []string{"kill"}
 	for _, fault := range []string{"grey-leader", "lose", "packets", "move-leader", "defrag, kill-defrag", "remove", "limit", "clock", "date", "disk"} {
 		gap := history.Coverage{Fault: fault, Name: "possible", Needed: 1, Optional: true, Gap: "the target file lacks what " + fault + " needs"}
 		opts.Space.Gaps = append(opts.Space.Gaps, gap)
@@ -85,6 +85,9 @@ func TestTheCauseOfTheExitCodeComesFirst(t *testing.T) {
 	newBug := func(h *Hunt) {
 		addFinding(h, "Stale read", blame.Facts{WithIt: blame.Count{Shown: 9, Runs: 9}, OnBase: blame.Count{Runs: 9}})
 	}
+	request := func(fault string) func(*Hunt) {
+		return func(h *Hunt) { h.opts.Space.Requested = []string{fault} }
+	}
 	undecided := func(exit, runs int, reason string) func(*Hunt) {
 		return func(h *Hunt) {
 			h.state.Undecided[reports.Word(exit)] = Undecided{Runs: runs, Exit: exit, Reason: reason}
@@ -102,6 +105,8 @@ func TestTheCauseOfTheExitCodeComesFirst(t *testing.T) {
 		"internal":    {[]func(*Hunt){addLeads, undecided(reports.ExitInternal, 1, "nil map")}, 0, reports.ExitInternal, "nil map"},
 		"no line ran": {[]func(*Hunt){func(h *Hunt) { h.state.Change.Ran = 0 }}, 0, reports.ExitUnknown, "changed lines"},
 		"interrupted": {[]func(*Hunt){addLeads}, reports.ExitInterrupt, reports.ExitInterrupt, "finish"},
+		"not drawn":   {[]func(*Hunt){request("pause")}, 0, reports.ExitUnknown, "no run has tested pause"},
+		"impossible":  {[]func(*Hunt){request("kill-defrag")}, 0, reports.ExitUnknown, "no run has tested kill-defrag"},
 		"pass":        {nil, 0, reports.ExitPass, "PASS"},
 	} {
 		h := crowdedGate(t)
