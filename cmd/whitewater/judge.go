@@ -148,7 +148,7 @@ func (a *app) checkForeign(ctx context.Context, h *history.Stream, s *scenarios.
 	if err != nil {
 		return nil, environment(err)
 	}
-	return tally.Summarise(results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Chosen: chosen,
+	return tally.Summarise(results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Chosen: chosen, NeedsChosen: true,
 		Reproduce: summary.Reproduce{Command: followup.CallWith(a.args), Commands: commands}}), nil
 }
 

@@ -89,7 +89,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if p.programs, p.tool, err = s.provideAll(ctx, sources); err != nil {
 		return nil, err
 	}
-	if err := p.setVariables(cfg.Scenario.Target.Variables); err != nil {
+	if err := p.setVariables(cfg.Scenario); err != nil {
 		return nil, err
 	}
 	p.plan.Inventories = cfg.Scenario.Checker.Leaks

@@ -7,12 +7,17 @@ import (
 	"os"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // setVariables replaces the server of a run by a copy in which some variables have other initial values. Its code is at the same addresses.
-func (p *prepared) setVariables(values map[string]int) error {
+//
+// A variable that the user has named must exist. One that a hunt has drawn may be missing from another build, as after a fix.
+func (p *prepared) setVariables(s *scenarios.Scenario) error {
+	values := s.Target.Variables
 	if len(values) == 0 {
 		return nil
 	}
@@ -26,14 +31,19 @@ func (p *prepared) setVariables(values map[string]int) error {
 	}
 	changes := map[symbols.Variable]int{}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		switch found := variables[name]; len(found) {
-		case 0:
-			p.warn("%s wasn't set: this build has no such variable, or it isn't an integer with an initial value other than 0", name)
-		case 1:
+		found := variables[name]
+		if len(found) == 1 {
 			changes[found[0]] = values[name]
-		default:
-			p.warn("%s wasn't set: this build has %d variables with that name", name, len(found))
+			continue
 		}
+		why := "this build has no such variable, or it isn't an integer with an initial value other than 0"
+		if len(found) > 1 {
+			why = fmt.Sprintf("this build has %d variables with that name", len(found))
+		}
+		if !plans.IsGenerated(s) {
+			return impossible("target.variables: "+name, why)
+		}
+		p.warn("%s wasn't set: %s", name, why)
 	}
 	changed, err := p.tool.cached(p.tool.sum(server.Sum, fmt.Sprint(changes)), func(_, out string) error {
 		content, err := os.ReadFile(server.path)

@@ -92,7 +92,7 @@ func TestFaultsWithoutTimeAreUntested(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if gaps := undrawn(s, plan.Schedule); len(gaps) != want {
+		if gaps := new(Runner).undrawn(s, plan.Schedule); len(gaps) != want {
 			t.Errorf("in %v: got %v, want %d gaps", length, gaps, want)
 		}
 	}

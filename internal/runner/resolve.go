@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
@@ -78,6 +79,9 @@ func (r *Runner) resolve(ctx context.Context, req *Request, c *Checked, store *t
 	if rejected := fit.Decide(subjects, gaps); len(rejected) > 0 {
 		return Refuse(rejected, hintFor(rejected[0], s, store))
 	}
+	if change := req.last("faults.random"); change != nil && change.Value != "all" {
+		r.namesFaults.Store(true)
+	}
 	fit.Skip(s, gaps)
 	c.Unsupported = append(gaps.From(capability.Store, capability.Settings, capability.Size), c.Unsupported...)
 	c.Untested = gaps.From(capability.Time, capability.Place, capability.Machine)
@@ -123,14 +127,22 @@ func (ready *Ready) confirm(ctx context.Context) error {
 	return nil
 }
 
-// undrawn returns a gap for each of a scenario's random faults that its schedule has no time for.
-func undrawn(s *scenarios.Scenario, schedule nemesis.Schedule) (gaps capability.Gaps) {
-	lack := capability.Lack{Reason: "the load was too short for every kind of fault", Remedy: "use a longer --duration"}
+// undrawn returns a coverage entry for those of a scenario's random faults that its schedule has no time for. It is blocking if the user
+// has named them for this command.
+func (r *Runner) undrawn(s *scenarios.Scenario, schedule nemesis.Schedule) []history.Coverage {
+	var names []string
 	for _, name := range s.Faults.Random {
 		isDrawn := slices.ContainsFunc(schedule, func(step nemesis.Step) bool { return step.Fault == name })
 		if f, err := nemesis.Find(name); err == nil && !isDrawn && f.Least <= s.Target.Nodes {
-			gaps = append(gaps, capability.Gap{Role: capability.Fault, Subject: name, Demand: capability.Optional, Provider: capability.Settings, Lack: lack})
+			names = append(names, name)
 		}
 	}
-	return gaps
+	if len(names) == 0 {
+		return nil
+	}
+	faults := strings.Join(names, ", ")
+	return []history.Coverage{{
+		Fault: faults, Name: capability.PossibleEntry, Needed: 1, Optional: !r.namesFaults.Load(),
+		Gap: "the load was too short for " + faults + "; use a longer --duration",
+	}}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/machine/winddown"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -81,11 +80,11 @@ func (ready *Ready) launch(ctx context.Context, spec cluster.Spec) (*cluster.Clu
 }
 
 func (ready *Ready) judge(ctx context.Context, recorded *harness.Recorded, w Watching) (*reports.Summary, error) {
-	var untested capability.Gaps
+	var untested []history.Coverage
 	if ready.Schedule == nil {
-		untested = undrawn(ready.Scenario, recorded.Schedule)
+		untested = ready.runner.undrawn(ready.Scenario, recorded.Schedule)
 	}
-	options := Accepting(ready.Scenario, w.Recorded(recorded, untested.Entries()))
+	options := Accepting(ready.Scenario, w.Recorded(recorded, untested))
 	sum, err := harness.Judge(winddown.Context(ctx), recorded, ready.Scenario, ready.runner.Keep, options)
 	if err == nil && (len(sum.Symptoms) > 0 || ready.Scenario.IsFinding()) {
 		sum.Build = ready.identify(recorded)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -41,6 +42,8 @@ type Runner struct {
 	stores, texts sync.Map // the target files and scenario files that were read, by name
 	sums          sync.Map // of the files of stores, by path
 	servers       sync.Map // what AskServer has found out, by target file
+
+	namesFaults atomic.Bool // the command has a list of random faults, so each run needs all of them
 }
 
 // Site is what a runner must know about the place of members.

@@ -41,11 +41,12 @@ func optionalGaps(record []history.Coverage) (gaps []string) {
 
 // blockingGap returns the first gap that keeps the run from passing, and whether there is one.
 func (s *Summary) blockingGap() (string, bool) {
-	i := slices.IndexFunc(s.coverage, history.Coverage.Blocks)
+	record := slices.Concat(s.coverage, s.Gaps)
+	i := slices.IndexFunc(record, history.Coverage.Blocks)
 	if i < 0 {
 		return "", false
 	}
-	return s.coverage[i].Gap, true
+	return record[i].Gap, true
 }
 
 // account builds the coverage record.
@@ -85,10 +86,13 @@ func (s *Summary) cover(c history.Coverage) {
 // accountForCheck adds a check's own entries, after one for the check as a whole. That also covers checks that state nothing themselves.
 func (s *Summary) accountForCheck(r *checker.Result) {
 	stated := slices.ContainsFunc(r.Coverage, func(c history.Coverage) bool { return c.Blocks() && c.Gap == r.Why })
+	isSkippedChoice := r.Verdict == checker.Skipped && slices.Contains(s.chosen, r.Checker)
 	switch {
 	case r.Verdict == checker.Unknown && !stated:
 		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Gap: r.Why})
-	case r.Verdict == checker.Skipped && slices.Contains(s.chosen, r.Checker) && !slices.ContainsFunc(r.Coverage, history.Coverage.Short):
+	case isSkippedChoice && s.needsChosen:
+		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Gap: fmt.Sprintf("the %s check was asked for, but skipped: %s", r.Checker, r.Why)})
+	case isSkippedChoice && !slices.ContainsFunc(r.Coverage, history.Coverage.Short):
 		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Optional: true, Gap: r.Why})
 	case r.Verdict == checker.Pass || r.Verdict == checker.Fail:
 		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: min(1, r.Ops), Got: r.Ops})

@@ -104,6 +104,7 @@ type Summary struct {
 	figures     map[string]units.Quantity // by name
 	coverage    []history.Coverage
 	chosen      []string // see Options.Chosen
+	needsChosen bool     // see Options.NeedsChosen
 	cut         string   // see CutOff
 	sent        sentTally
 	reelections int  // how many of LeadersSeen succeeded themselves
@@ -120,7 +121,8 @@ type Options struct {
 	Expect      string   // "violation" inverts the verdict of the checks
 	Allow       []string
 	Accepts     Acceptance // nil = no violation is accepted
-	Chosen      []string   // the checks that the user has named; one that had nothing to judge is a gap
+	Chosen      []string   // the checks that the scenario lists; one that had nothing to judge is a gap
+	NeedsChosen bool       // the user has named them, so such a gap is blocking
 	Warnings    []string   // sentences to be shown beside the verdict
 	Claims      []claims.Claim
 	Fidelity    Fidelity
@@ -263,7 +265,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.judgeClaims(t, opts)
 	s.cut = CutOff(h, t.lastReturn)
 	s.Symptoms = symptom.Of(t.requests.In(h), results)
-	s.coverage, s.chosen = t.unfamiliar.gaps(), opts.Chosen
+	s.coverage, s.chosen, s.needsChosen = t.unfamiliar.gaps(), opts.Chosen, opts.NeedsChosen
 	s.conclude(h, opts)
 	s.addFacts(opts)
 	s.tell(h, opts)

@@ -13,7 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -148,9 +147,8 @@ func isAboutLoad(stated scenarios.Claim) bool {
 	return err == nil && !c.Metric.OfChecks
 }
 
-// namesRoles reports whether the user has scheduled a fault for the leader or a follower. The steps of hunts, findings, and storms were
-// drawn at random, so any member will do for them.
+// namesRoles reports whether the user has scheduled a fault for the leader or a follower. Any member will do for a random step.
 func namesRoles(s *scenarios.Scenario) bool {
 	namesRole := func(step scenarios.Step) bool { return !step.Storm && faultnames.Roles(step.Target) != nil }
-	return s.Name != summary.HuntScenario && !s.IsFinding() && slices.ContainsFunc(s.Faults.At, namesRole)
+	return !IsGenerated(s) && slices.ContainsFunc(s.Faults.At, namesRole)
 }
