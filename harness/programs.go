@@ -112,9 +112,11 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 }
 
 // keepKeysApart gives a run a key prefix of its own, because a target file's command may start a store on existing data, or lead to one
-// that runs elsewhere. That isn't possible in a simulation, and the keys of Maelstrom nodes are numbers. builtIn may be nil.
+// that runs elsewhere. A simulated store can do neither. builtIn may be nil.
 func keepKeysApart(run *live.Run, builtIn *described.Clients) {
-	if run.Choices.Simulated || builtIn != nil && builtIn.API.Is(described.Maelstrom) {
+	hasNumbersAsKeys := builtIn != nil && builtIn.API.Is(described.Maelstrom)
+	sendsRawCalls := builtIn != nil && builtIn.API.Is(described.GRPC) && len(run.Choices.Program) > 0 // any field may be a key
+	if run.Choices.Simulated || hasNumbersAsKeys || sendsRawCalls {
 		return
 	}
 	if run.View.Prefix == "" {
