@@ -148,8 +148,9 @@ func (a *app) checkForeign(ctx context.Context, h *history.Stream, s *scenarios.
 	if err != nil {
 		return nil, environment(err)
 	}
-	return tally.Summarise(results, reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Chosen: chosen, NeedsChosen: true,
-		Reproduce: summary.Reproduce{Command: followup.CallWith(a.args), Commands: commands}}), nil
+	opts := reports.Options{Program: program(), Expect: s.Expect, Allow: allow, Chosen: chosen, NeedsChosen: true,
+		Reproduce: summary.Reproduce{Command: followup.CallWith(a.args), Commands: commands}}
+	return tally.Summarise(results, runner.Accepting(s, opts)), nil
 }
 
 // storedScenario is the scenario that a run was carried out by; the default one for a bare history. Words that are no
@@ -206,6 +207,7 @@ func (a *app) recheck(ctx context.Context, run *store.Run, s *scenarios.Scenario
 		Program: program(), Allow: how.allow, Warnings: m.Notes, Notes: m.Remarks, Gaps: m.Gaps,
 		Reproduce: m.Reproduce(run, s, r.Schedule.String()),
 	}
+	opts = runner.Accepting(s, opts)
 	var sum *reports.Summary
 	if how.unsaved {
 		sum, err = r.Summarise(ctx, s, opts)

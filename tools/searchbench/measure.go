@@ -186,7 +186,7 @@ func (o options) targetFlags(dir, mistake string) []string {
 	if !isReal {
 		return []string{"--target", o.targetFile, "--node-arg", "mistake=" + mistake}
 	}
-	flags := []string{"--target", target}
+	flags := []string{"--target", target, "--accepted", "known"} // a build with a reverted fix still has the bugs of its release
 	accepted := filepath.Join(dir, acceptedFile)
 	if _, err := os.Stat(accepted); err == nil {
 		flags = append(flags, "--accepted", accepted)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
@@ -58,10 +59,19 @@ func (s *Set) Observe(ctx context.Context) {
 		}
 		if s.Plan.Observe {
 			w := everything(node, "observer")
-			w.Progress = true
+			w.Progress = !misordersProgress(s.Cluster)
 			s.Background.Go(func() { s.follow(ctx, w, &lag{}) })
 		}
 	}
+}
+
+// misordersProgress reports whether progress requests provoke a known bug of a cluster's release. Only a workload may then send them.
+func misordersProgress(c *cluster.Cluster) bool {
+	m := history.Meta{Target: c.Driver, Version: c.Version}
+	if c.API != nil {
+		m.Etcd = c.API.Etcd
+	}
+	return known.MisordersProgress(&m)
 }
 
 // compacts reports whether the load or the faults compact the store.
