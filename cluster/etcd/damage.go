@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
+	"github.com/whitewater-kv/whitewater/internal/text/glob"
 )
 
 // damageFile damages a file in the data directory of a member that isn't running, and returns what it did.
@@ -30,7 +31,7 @@ func damageFile(dataDir string, d cluster.Damage) (string, error) {
 // newest returns the path of the file that a member reads first when it starts.
 func newest(dataDir, file string) (string, error) {
 	pattern := map[string]string{cluster.Log: "wal/*.wal", cluster.Snapshot: "snap/*.snap", cluster.Database: "snap/db"}[file]
-	paths, _ := filepath.Glob(filepath.Join(dataDir, "member", filepath.FromSlash(pattern))) // the patterns are valid
+	paths := glob.In(dataDir, "member/"+pattern)
 	if len(paths) == 0 {
 		return "", fmt.Errorf("there is no %s yet", file)
 	}

@@ -5,28 +5,20 @@ import (
 	"errors"
 	"io"
 	"os"
-	"path/filepath"
 	"syscall"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
+	"github.com/whitewater-kv/whitewater/internal/text/glob"
 )
 
 // trimWAL frees the unused space that a stopped member reserved for its log: 64 MiB for the current segment and as much
 // for the next. The member can start again, because the last segment still ends after its last record.
 func trimWAL(folder string) error {
-	reserved, err := filepath.Glob(filepath.Join(folder, "*.tmp"))
-	if err != nil {
-		return err
-	}
 	var errs []error
-	for _, path := range reserved {
+	for _, path := range glob.In(folder, "*.tmp") {
 		errs = append(errs, os.Remove(path))
 	}
-	segments, err := filepath.Glob(filepath.Join(folder, "*.wal"))
-	if err != nil {
-		return err
-	}
-	for _, path := range segments {
+	for _, path := range glob.In(folder, "*.wal") {
 		errs = append(errs, trimZeros(path))
 	}
 	return errors.Join(errs...)

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -29,12 +31,12 @@ func (o options) measureFix(ctx context.Context, dir string, bug realbugs.Bug, s
 	if err != nil || at < 0 {
 		return &fix{HuntSeconds: state.Seconds, Status: "no test"}, err
 	}
-	files, _ := filepath.Glob(filepath.Join(dir, "hunts", "*", fmt.Sprint(state.Findings[at].Number, "-*.yaml")))
+	files, _ := fs.Glob(os.DirFS(dir), fmt.Sprintf("hunts/*/%d-*.yaml", state.Findings[at].Number))
 	if len(files) != 1 {
 		return nil, fmt.Errorf("expected one regression test for finding %d, got %q", state.Findings[at].Number, files)
 	}
 	control := o.realTargets[bug.Control().Name()]
-	cmd := exec.CommandContext(ctx, o.whitewater, "run", files[0], "--target", control, "--store", filepath.Join(dir, "fix"), "--output", "json")
+	cmd := exec.CommandContext(ctx, o.whitewater, "run", filepath.Join(dir, files[0]), "--target", control, "--store", filepath.Join(dir, "fix"), "--output", "json")
 	output, exit := cmd.Output()
 	var result struct{ Findings []struct{ Status string } }
 	if err := json.Unmarshal(output, &result); err != nil || len(result.Findings) != 1 {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -196,9 +197,9 @@ func (o options) targetFlags(dir, mistake string) []string {
 
 // readState returns the state of the hunt in a directory, or the zero value before its first run has ended.
 func readState(dir string) (state huntState) {
-	paths, _ := filepath.Glob(filepath.Join(dir, "hunts", "*", "hunt.json"))
+	paths, _ := fs.Glob(os.DirFS(dir), "hunts/*/hunt.json")
 	for _, path := range paths {
-		if data, err := os.ReadFile(path); err == nil {
+		if data, err := os.ReadFile(filepath.Join(dir, path)); err == nil {
 			_ = json.Unmarshal(data, &state) // the hunt replaces the file atomically
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"io/fs"
 	"math"
 	"os"
 	"path/filepath"
@@ -25,9 +26,9 @@ func (s *store) load(path string) (err error) {
 	if s.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644); err != nil {
 		return err
 	}
-	unfinished, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "next*")) // copies that a crash has left
+	unfinished, _ := fs.Glob(os.DirFS(filepath.Dir(path)), "next*") // copies that a crash has left
 	for _, name := range unfinished {
-		_ = os.Remove(name) // the next start tries again
+		_ = os.Remove(filepath.Join(filepath.Dir(path), name)) // the next start tries again
 	}
 	text, err := io.ReadAll(s.file) // an error of the disk must not look like an incomplete line
 	if err != nil {

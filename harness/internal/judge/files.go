@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/whitewater-kv/whitewater/internal/text/glob"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -78,24 +79,22 @@ const (
 
 // keptData is the size of the members' data that a run's folder has.
 func keptData(run *store.Run) (bytes int64) {
-	data, _ := filepath.Glob(run.File("nodes/*/data")) // the pattern is right
-	for _, folder := range data {
+	for _, folder := range dataFolders(run) {
 		size, _ := store.Size(folder) // what cannot be read is not counted
 		bytes += size
 	}
 	return bytes
 }
 
+// dataFolders returns the paths of the members' data.
+func dataFolders(run *store.Run) []string { return glob.In(run.Path(), "nodes/*/data") }
+
 // dropData removes the members' data folders of a run that ended with the exit code, if they are not to be kept.
 func dropData(run *store.Run, keep Keep, exit int) error {
 	if keep == KeepAlways || keep == KeepFailed && exit != reports.ExitPass {
 		return nil
 	}
-	data, err := filepath.Glob(run.File("nodes/*/data"))
-	if err != nil {
-		return err
-	}
-	for _, folder := range data {
+	for _, folder := range dataFolders(run) {
 		if err := os.RemoveAll(folder); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("remove a member's data: %w", err)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/glob"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -107,11 +108,8 @@ func stored(folder string) (paths []string, err error) {
 		}
 	}
 	if len(paths) == 0 { // a scenario's folder: its runs are its folders
-		if paths, err = filepath.Glob(filepath.Join(folder, "*", store.VerdictFile)); err != nil {
-			return nil, err
-		}
-		for i := range paths {
-			paths[i] = filepath.Dir(paths[i])
+		for _, verdict := range glob.In(folder, "*/"+store.VerdictFile) {
+			paths = append(paths, filepath.Dir(verdict))
 		}
 		paths = slices.DeleteFunc(paths, func(p string) bool { return filepath.Base(p) == "latest" || filepath.Base(p) == "current" })
 	} else {
