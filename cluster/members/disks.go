@@ -144,12 +144,13 @@ func (d diskLever) CutPower(ctx context.Context, ids []history.NodeID, cut clust
 	defer cancel()
 	errs := make([]error, len(ids))
 	for i, id := range ids {
-		cut.Seed++
+		own := cut
+		own.Seed += uint64(i + 1)
 		cutting.Go(func() {
 			// It can't be paused first: a thread that waits for the disk may be the one that gets the signal.
 			errs[i] = d.members.do(id, func(proc machine.Process) error { return proc.Kill(ctx) })
 			if errs[i] == nil {
-				errs[i] = d.members[id].losePower(cut)
+				errs[i] = d.members[id].losePower(own)
 			}
 		})
 	}
