@@ -45,8 +45,8 @@ func conductorStart(seed uint64) wire.Start {
 const (
 	stuckBusy = time.Minute
 	stuckIdle = 10 * time.Minute
-	// stuckInterrupted is the real time after which it is stuck if the user has interrupted it.
-	stuckInterrupted = 5 * time.Second
+	// interruptPatience is the silence after which an interrupted simulation is killed. It may just be slow.
+	interruptPatience = 5 * time.Second
 
 	lookEvery  = time.Second
 	spentEvery = 10 * time.Second // of a silence; reading the processor time of all processes takes milliseconds
@@ -106,7 +106,7 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	if f.problem != nil {
 		return errorOf(f.problem)
 	}
-	if exit, _ := proc.Exit(); err == nil && exit.Status != "exit status 0" && (ctx.Err() == nil || f.stored != "") {
+	if exit, _ := proc.Exit(); err == nil && exit.Status != "exit status 0" && !exit.Asked && (ctx.Err() == nil || f.stored != "") {
 		err = fmt.Errorf("the simulation ended with %s: %s", exit.Status, strings.Join(said[:min(len(said), 3)], " | "))
 	}
 	return err
@@ -191,9 +191,12 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 		if f.unwatched.Load() && ctx.Err() == nil {
 			quiet = silence{}
 		}
-		if quiet.stuck(f.heard.Load(), spent) || ctx.Err() != nil && quiet.length >= stuckInterrupted {
+		if quiet.stuck(f.heard.Load(), spent) {
 			dumpStacks(proc)
 			return quiet.suspect.stuck(quiet.length)
+		}
+		if ctx.Err() != nil && quiet.length >= interruptPatience {
+			return errors.Join(problem, proc.Kill(context.WithoutCancel(ctx)))
 		}
 		f.findSuspect(&quiet, proc.PID())
 	}
