@@ -1,9 +1,11 @@
 package target
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"syscall"
 	"time"
 
@@ -44,6 +46,15 @@ func (w *wait) goOn(ctx context.Context, missing error) error {
 	if waited < w.next || ctx.Err() != nil {
 		return nil
 	}
+	if problem := w.unreadableRole(ctx); problem != "" {
+		isOverdue := w.next >= w.quiet+w.again && waited >= electionsForRole*cmp.Or(w.spec.Election, w.Election)
+		mayComeLater := w.needsSetup() || w.Compose != nil && w.started < len(w.order)
+		if isOverdue && !mayComeLater {
+			return &cluster.EnvironmentError{Doing: "launch " + w.Name, Err: fmt.Errorf("no member's status says who leads after %.0f s: %s", waited.Seconds(), problem),
+				Hint: "correct that field of status; if the store leaves it out until there is a leader, set election to its election timeout, or use start: together"}
+		}
+		missing = errors.New("no member's status says who leads: " + problem)
+	}
 	spent := map[history.NodeID]time.Duration{}
 	for _, p := range w.order[:w.started] {
 		proc, _ := w.group.Processes[p.id].Process() // it was started
@@ -63,6 +74,24 @@ func (w *wait) goOn(ctx context.Context, missing error) error {
 		w.spec.Waiting("waiting: " + missing.Error())
 	}
 	return nil
+}
+
+// electionsForRole is how many election timeouts a status may lack the field for the leader, which some stores omit while there is none.
+const electionsForRole = 10
+
+// unreadableRole says why the statuses don't show who leads, if that is so for every member.
+func (w *wait) unreadableRole(ctx context.Context) (problem string) {
+	if w.leaderless() || w.leader() != "" || w.disturbed.Load() {
+		return ""
+	}
+	for _, p := range w.order[:w.started] {
+		status, err := w.explainedStatus(ctx, p.id)
+		if err != nil || !slices.Contains(status.Unreadable, "leader") {
+			return ""
+		}
+		problem = status.Problem
+	}
+	return problem
 }
 
 // idle reports whether a member has hardly used a processor since the last message. Less than nothing means that one of its processes

@@ -153,7 +153,8 @@ func indexOfWords(text, words string) int {
 	}
 }
 
-// field returns a part of a JSON answer as text, or "" if it is missing or null. Numbers in the path are places in lists.
+// field returns a part of a JSON answer as text, or "" if it is missing or null. Numbers in the path are places in lists,
+// and names also select from a list of names and values.
 func (a *Answer) field(path ...string) string {
 	at := a.document()
 	for _, step := range path {
@@ -161,9 +162,10 @@ func (a *Answer) field(path ...string) string {
 		case map[string]any:
 			at = parent[step]
 		case []any:
-			at = nil
 			if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(parent) {
 				at = parent[i]
+			} else {
+				at = asPairs(parent)[step]
 			}
 		default:
 			return ""

@@ -115,8 +115,27 @@ func children(parent any, pattern string) (found []any) {
 				found = append(found, item)
 			}
 		}
+		if found == nil {
+			return children(asPairs(parent), pattern)
+		}
 	}
 	return found
+}
+
+// asPairs returns a list of names and values, as Redis returns them, as an object. It returns nil for any other list.
+func asPairs(list []any) map[string]any {
+	if len(list)%2 != 0 {
+		return nil
+	}
+	object := map[string]any{}
+	for pair := range slices.Chunk(list, 2) {
+		name, isText := pair[0].(string)
+		if !isText {
+			return nil
+		}
+		object[name] = pair[1]
+	}
+	return object
 }
 
 // Hold reports whether one of some conditions holds.
