@@ -145,6 +145,7 @@ import "embed"
 //go:embed internal/text/distinct/distinct.go
 //go:embed internal/text/escape/*[^t].go
 //go:embed internal/text/faultnames/*[^t].go
+//go:embed internal/text/glob/*[^t].go
 //go:embed internal/text/jsonfile/*[^t].go
 //go:embed internal/text/layout/*[^t].go internal/text/layout/layout.go
 //go:embed internal/text/padding/*[^t].go

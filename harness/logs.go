@@ -59,7 +59,8 @@ func (l *logs) close() error {
 	return errors.Join(errs...)
 }
 
-// accountForLogs records a gap if members or client programs wrote so much that a part of it was left out.
+// accountForLogs records a gap if members or client programs wrote so much that a part of it was left out. That part was searched for
+// crashes first. If that failed, the member's evidence says so.
 func accountForLogs(run *store.Run, rec *history.Recorder) {
 	var names []string
 	for _, pattern := range []string{"nodes/*/*.log", ClientsFolder + "/*.log"} {
@@ -68,6 +69,6 @@ func accountForLogs(run *store.Run, rec *history.Recorder) {
 	}
 	if len(names) > 0 {
 		rec.AddCoverage(history.Coverage{Check: "crashes", Name: "whole-logs", Needed: len(names), Optional: true,
-			Gap: "logs grew too large, so only their beginnings and ends are kept and checked: " + summary.Clip(strings.Join(names, ", "), 200)})
+			Gap: "logs grew too large, so only their beginnings, ends, and crash reports are kept: " + summary.Clip(strings.Join(names, ", "), 200)})
 	}
 }

@@ -87,8 +87,8 @@ var Effects = []struct {
 		"a node's responses may have a different member ID after the fault"},
 	{ResetsTerms, "the store moves to a new cluster, whose terms and log indexes start over",
 		"`raft` and `leader-terms` check the clusters before and after the fault separately"},
-	{Writes, "your own command may change any key",
-		"if the run's initial data has changed, the `survival` check reports unknown instead of a violation"},
+	{Writes, "your own command may change any key, or shut its targets down",
+		"if the run's initial data has changed, the `survival` check reports unknown instead of a violation. `crashes` accepts a target's clean exit"},
 	{Migrates, "the targets are asked to convert their data for another release",
 		"`availability` expects a healthy cluster to do that within a minute"},
 	{Finishes, "the fault is a one-time operation, and leaves nothing to heal",
@@ -179,6 +179,19 @@ const endsWithin = time.Second
 func (f *Fault) Ends(node NodeID, at time.Duration) bool {
 	over := f.End > 0 && at >= f.End+endsWithin && !(f.Does(Removes) && f.Error != "")
 	return f.EndsProcesses() && slices.Contains(f.Nodes, node) && at >= f.Start && !over
+}
+
+// Commands reports whether the fault is the user's own command, and was working on a node at this time. A clean exit is then its effect.
+// An end of 0 means that it is still running.
+func (f *Fault) Commands(node NodeID, at time.Duration) bool {
+	return f.Does(Writes) && slices.Contains(f.Nodes, node) && at >= f.Start && (f.End == 0 || at < f.End+endsWithin)
+}
+
+// LeftDuring reports whether a node exited cleanly during a fault that Commands it.
+func (h *History) LeftDuring(f *Fault, node NodeID) bool {
+	return slices.ContainsFunc(h.Evidence, func(e Evidence) bool {
+		return e.Node == node && slices.ContainsFunc(e.Exits, func(x Exit) bool { return x.IsClean() && f.Commands(node, x.At) })
+	})
 }
 
 func (e Effect) known() bool {

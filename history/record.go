@@ -92,6 +92,8 @@ type Fault struct {
 	Unaimed bool `json:"unaimed,omitempty"`
 	// Repeated says that it failed or had no effect, and that a later fault is another attempt at the same step.
 	Repeated bool `json:"repeated,omitempty"`
+	// MissedSyncs says that it cut the power of a disk that doesn't see all calls of sync and syncfs, so it may have dropped durable data.
+	MissedSyncs bool `json:"missed_syncs,omitempty"`
 	// Revived says that after its disk errors, each target has either served a write or been restarted.
 	Revived bool `json:"revived,omitempty"`
 	// HeldBack says that the load sent nothing to the targets during the fault.
@@ -257,6 +259,10 @@ type Evidence struct {
 	ReceivedAt []time.Duration `json:"received_at,omitempty"`
 	// LogIncomplete says that Crashes may lack reports, because the log couldn't be read or had too many. Notes has the reason.
 	LogIncomplete bool `json:"log_incomplete,omitempty"`
+	// Unwatched says why a crash of the server behind the member's command may have gone unnoticed; "" = there is no such reason.
+	Unwatched string `json:"unwatched,omitempty"`
+	// MissesSyncs says that its simulated disk didn't see all calls of sync and syncfs.
+	MissesSyncs bool `json:"misses_syncs,omitempty"`
 	// Assertions are what the member reported about those in its own code.
 	Assertions []Assertion `json:"assertions,omitempty" text:"-"`
 	// Disk says what power cuts would have left. nil = the member's file operations weren't recorded.
@@ -328,10 +334,16 @@ type Exit struct {
 	DiskFull bool `json:"disk_full,omitempty"`
 	// Refused is a system call that the member's simulated disk had just refused, although a real one has it.
 	Refused string `json:"refused,omitempty"`
-	// Restartable says that it wasn't a crash, and that the member's deployment would have restarted it, which Whitewater doesn't do.
+	// Restartable says that it wasn't a crash, and that the member's deployment is meant to deal with it: a restart policy, which
+	// Whitewater doesn't apply, or a wrapper that has outlived the server.
 	Restartable bool `json:"restartable,omitempty"`
 	// NeverRan says that Whitewater failed to start the member's container.
 	NeverRan bool `json:"never_ran,omitempty"`
+}
+
+// IsClean reports whether the process ended as one does that was asked to: with exit code 0, or of SIGTERM.
+func (x Exit) IsClean() bool {
+	return x.Status == "exit status 0" || x.Status == "signal: terminated" || x.Status == "exit status 143"
 }
 
 // TimeToShutDown is how long a member may take to exit after it was asked to. etcd waits for a new leader and for its clients, which can

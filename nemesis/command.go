@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -35,8 +36,14 @@ func (r *run) execute(ctx context.Context, step Step, hit Hit, f *history.Fault)
 	}
 	limited, cancel := context.WithTimeout(ctx, step.For)
 	defer cancel()
+	before := r.exited(hit.Nodes)
 	var err error
 	f.Output, err = r.Execute(limited, f.ID, step.Command, hit)
+	for _, n := range r.exited(hit.Nodes) {
+		if !slices.Contains(before, n) {
+			f.Evidence = append(f.Evidence, fmt.Sprintf("%s exited during the command", n))
+		}
+	}
 	switch {
 	case err == nil:
 		f.TookEffect = true
@@ -48,4 +55,9 @@ func (r *run) execute(ctx context.Context, step Step, hit Hit, f *history.Fault)
 	default:
 		fail(f, history.FailedToStrike, fmt.Errorf("the command failed: %w", err))
 	}
+}
+
+// exited returns those of some members whose processes have ended by themselves.
+func (r *run) exited(nodes []history.NodeID) []history.NodeID {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n history.NodeID) bool { return r.c.Process == nil || r.c.Process.State(n) != "exited" })
 }

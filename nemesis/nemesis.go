@@ -163,6 +163,7 @@ type notes struct {
 	tookEffect        bool // although only the healing has shown that
 	killed, restarted []history.NodeID
 	wiped, abandoned  []history.NodeID
+	crashedInStop     []history.NodeID
 	link              []history.NodeID // see history.Fault
 	downtimes         []history.Downtime
 	release           string

@@ -78,7 +78,16 @@ var stop = Fault{
 			return shutDown(ctx, c, hit, n, aDuration.in(hit.Shape, stopPatience))
 		})
 	},
-	Verify: inState("stopped", "killed"), Silences: everyShape,
+	Verify: func(_ context.Context, c *cluster.Cluster, hit Hit) (string, bool) {
+		return ofAll(hit.Nodes, ", ", func(n history.NodeID) (string, bool) {
+			if slices.Contains(hit.notes.crashedInStop, n) {
+				return fmt.Sprintf("%s crashed in its shutdown", n), true
+			}
+			state := c.Process.State(n)
+			return fmt.Sprintf("%s is %s", n, state), state == "stopped" || state == "killed"
+		})
+	},
+	Silences: everyShape,
 }
 
 // stopGracefully is shutDown without any stream of ours that the server would wait for.
@@ -94,7 +103,12 @@ func stopGracefully(ctx context.Context, c *cluster.Cluster, hit Hit, n history.
 func shutDown(ctx context.Context, c *cluster.Cluster, hit Hit, n history.NodeID, patience time.Duration) error {
 	waiting, cancel := context.WithTimeout(winddown.Context(ctx), patience)
 	defer cancel()
-	if err := c.Process.Stop(waiting, n); waiting.Err() == nil {
+	hadExited := c.Process.State(n) == "exited"
+	err := c.Process.Stop(waiting, n)
+	if !hadExited && c.Process.State(n) == "exited" {
+		hit.notes.add(&hit.notes.crashedInStop, n)
+	}
+	if waiting.Err() == nil {
 		return doing("stop", n, err)
 	}
 	hit.notes.add(&hit.notes.killed, n)

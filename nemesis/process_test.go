@@ -21,6 +21,26 @@ func (l lingering) Stop(ctx context.Context, n history.NodeID) error {
 	return ctx.Err()
 }
 
+// crashing has a member n2 that crashes in its shutdown.
+type crashing struct{ cluster.Process }
+
+func (c crashing) State(n history.NodeID) string {
+	if state := c.Process.State(n); n != "n2" || state != "stopped" {
+		return state
+	}
+	return "exited"
+}
+
+func TestAStopThatCrashesHasTakenEffect(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, c := newFake(3)
+		c.Process = crashing{c.Process}
+		if got := newStage().run(t.Context(), c, "at 1s for 3s stop n2")[0]; !got.TookEffect || !slices.Contains(got.Evidence, "n2 crashed in its shutdown") {
+			t.Error(line(got))
+		}
+	})
+}
+
 func TestStopRecordsWhomItKilled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, c := newFake(3)

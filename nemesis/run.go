@@ -358,6 +358,9 @@ func (r *run) heal(ctx context.Context, patience time.Duration, heal Heal, hit H
 		}
 	}
 	f.End, f.Evidence = r.Now(), append(f.Evidence, hit.notes.lines...)
+	if f.Does(history.CutsPower) && r.c.Disks != nil {
+		f.MissedSyncs = slices.ContainsFunc(hit.Nodes, func(n history.NodeID) bool { return r.c.Disks.Events(n).MissesSyncs })
+	}
 	f.Revived, f.Restarted = hit.notes.revived, hit.notes.restarted
 	f.Wiped, f.Abandoned, f.TookEffect = hit.notes.wiped, hit.notes.abandoned, f.TookEffect || hit.notes.tookEffect
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/crash"
@@ -31,12 +32,18 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 	for i := range h.Evidence {
 		e := &h.Evidence[i]
 		for _, c := range crash.In(e) {
+			if leftOnRequest := judgeCleanExit(f, e, &c); leftOnRequest {
+				continue
+			}
 			why := describeCrash(h, e.Node, &c)
 			fileCrash(f, e.Node, &c, why)
 			crashes = append(crashes, why)
 		}
 		if e.LogIncomplete {
 			f.Doubt("missing-logs", "the log of %s couldn't be searched completely for crashes", e.Node)
+		}
+		if e.Unwatched != "" {
+			f.Doubt("unwatched-server", "a crash of %s could have gone unnoticed: %s; start the server directly, or with exec", e.Node, e.Unwatched)
 		}
 		for _, note := range e.Notes {
 			f.Note("%s: %s", e.Node, note)
@@ -51,6 +58,30 @@ func Crashes(_ context.Context, h *history.History, lim verdict.Limits) verdict.
 		pass = "only excused crashes in the logs of " + logs + ": " + verdict.FirstOf(crashes[0], len(crashes))
 	}
 	return f.Done(len(h.Evidence), pass, "no member's log was read")
+}
+
+// shutdownTime is how long after a command a member may still be carrying out its request to shut down.
+const shutdownTime = 30 * time.Second
+
+// judgeCleanExit reports whether an exit isn't a crash, because one of the user's commands asked for it or may have.
+func judgeCleanExit(f *check.Findings, e *history.Evidence, c *crash.Crash) (leftOnRequest bool) {
+	h := f.History
+	if c.Kind != crash.Exit || !(history.Exit{Status: c.Status}).IsClean() {
+		return false
+	}
+	if slices.ContainsFunc(h.Faults, func(fault history.Fault) bool { return fault.Commands(e.Node, c.At) }) {
+		f.Note("%s exited cleanly at %s, during your command", e.Node, h.When(c.At))
+		return true
+	}
+	for i := range h.Faults {
+		fault := &h.Faults[i]
+		isSlow := c.At > fault.End && c.At < fault.End+shutdownTime && fault.Commands(e.Node, fault.End)
+		if leftBefore := c.At > fault.End && h.LeftDuring(fault, e.Node); isSlow || leftBefore { // it may refuse to come back
+			f.Doubt("exit-after-command", "%s exited cleanly at %s, after your command had ended; make the command wait for the exits that it causes", e.Node, h.When(c.At))
+			return true
+		}
+	}
+	return false
 }
 
 func fileCrash(f *check.Findings, node history.NodeID, c *crash.Crash, why string) {

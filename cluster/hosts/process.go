@@ -128,3 +128,16 @@ func (p *process) Totals() levers.Totals {
 	r, _ := p.ask(Order{Do: "totals"}) // then they aren't known
 	return r.Totals
 }
+
+// Servers implements machine.ServerWatcher.
+func (p *process) Servers() levers.Servers {
+	r, err := p.ask(Order{Do: "servers"})
+	if err != nil {
+		return levers.Servers{Unseen: "its host didn't say how its server had exited: " + err.Error()}
+	}
+	for i := range r.Servers.Exits { // the host has another clock
+		exit := &r.Servers.Exits[i]
+		exit.At = time.Now().Add(exit.At.Sub(r.Now))
+	}
+	return r.Servers
+}

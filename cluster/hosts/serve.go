@@ -80,6 +80,9 @@ type Report struct {
 	Spent  time.Duration // processor time
 	Totals levers.Totals
 
+	Servers levers.Servers
+	Now     time.Time // when Servers was read, by the host's clock
+
 	Shown, Right time.Duration // what the process last saw on its clock, and the host's time at that moment
 	Has, Most    uint64        // of a resource
 }
@@ -115,6 +118,10 @@ func (a *Agent) Obey(o Order, r *Report) error {
 		r.Spent = p.Spent()
 	case "totals":
 		r.Totals = p.Totals()
+	case "servers":
+		if watcher, watches := p.(machine.ServerWatcher); watches {
+			r.Servers, r.Now = watcher.Servers(), time.Now()
+		}
 	case "shift clock":
 		err = p.Clock().Shift(ctx, o.Clock, o.Jump, o.Rate)
 	case "read clock":

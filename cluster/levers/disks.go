@@ -57,6 +57,8 @@ type DiskEvents struct {
 	Cut string
 	// WrittenBack says that other changes weren't synced either, but were old enough to be on the disk.
 	WrittenBack bool
+	// MissesSyncs says that calls of sync and syncfs may not have reached the disk, so a power loss may drop what is durable on Linux.
+	MissesSyncs bool
 }
 
 // Trial is what happened to a file.

@@ -66,6 +66,21 @@ type Exit struct {
 	Refused string
 }
 
+// Servers is what has been seen of a command's servers: the processes that it has started, and that listen on the member's ports.
+type Servers struct {
+	Exits []ServerExit // that nobody asked for, and that the command has outlived
+	// Unidentified says that none of the command's processes has been seen to listen, and that the command itself isn't the server.
+	Unidentified bool
+	// Unseen says why else a crash of a server may have gone unnoticed; "" = there is no such reason.
+	Unseen string
+}
+
+// ServerExit is the end of a server behind a wrapper.
+type ServerExit struct {
+	Exit
+	Tail []string // the crash in the log, or else its last lines
+}
+
 // Reason returns lines of the process's log, followed by any that say what the machine lacked.
 func (e Exit) Reason(tail []string) []string {
 	if e.ProcessLimit != "" {

@@ -76,6 +76,7 @@ func (m *Machine) StartWith(c machine.Command, start func(procs.Command) (*procs
 		return nil, err
 	}
 	command.Tree = true // the server may be behind a script, an init process, or a supervisor
+	command.Ports = c.Ports
 	m.forget(c.Name)
 	started, err := start(command)
 	if err != nil {

@@ -80,6 +80,8 @@ type Command struct {
 	WholeLines bool
 	// Forks says that it may start processes that outlive it. The machine ends them when it is closed.
 	Forks bool
+	// Ports are those on which its server listens, which may be any process that it starts. See ServerWatcher.
+	Ports []int
 	// Wrapper is a command that runs first, such as nsenter, and then replaces itself with the program; nil = none.
 	Wrapper []string
 }
@@ -106,6 +108,12 @@ type Process interface {
 
 	Clock() Clock   // nil = it can't be changed
 	Limits() Limits // nil = there are none
+}
+
+// ServerWatcher is a Process that sees how the servers behind its command end.
+type ServerWatcher interface {
+	// Servers returns what it has seen so far. It also works after the process has ended.
+	Servers() levers.Servers
 }
 
 // Clock is the time that one process sees. The methods are those of cluster.Clock.

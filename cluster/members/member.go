@@ -59,7 +59,9 @@ type Member struct {
 	notes   sync.Mutex
 	unasked []levers.Exit
 	tails   [][]string
-	hung    *shutdown // the first one that took too long
+	hung    *shutdown   // the first one that took too long
+	servers serverNotes // of the processes that have ended
+	served  time.Time   // when the newest process was first seen to serve; zero = it hasn't been
 }
 
 // shutdown is a time in which a process had been asked to exit, and was still running.
@@ -108,12 +110,15 @@ func (m *Member) Start() error {
 	if m.Disk != nil {
 		start = m.Disk.Start
 	}
-	proc, err := start(m.inNetwork(m.Command))
+	proc, err := start(m.inNetwork(m.withPorts(m.Command)))
 	if err = budget.Process.Observe(err); err != nil {
 		return Environment("launch "+m.Name, err)
 	}
 	m.proc = proc
 	m.starts++
+	m.notes.Lock()
+	m.served = time.Time{}
+	m.notes.Unlock()
 	m.noted = make(chan struct{})
 	go m.recordExit(proc, m.noted)
 	return nil
@@ -148,6 +153,7 @@ func (m *Member) inNetwork(c machine.Command) machine.Command {
 func (m *Member) recordExit(proc machine.Process, noted chan<- struct{}) {
 	defer close(noted)
 	<-proc.Done()
+	m.recordServers(proc)
 	exit, _ := proc.Exit()
 	if exit.Asked && (exit.Status == "exit status 0" || !strings.HasPrefix(exit.Status, "exit status ")) {
 		return
@@ -261,16 +267,21 @@ func (m *Member) Record(epoch time.Time, e *history.Evidence) {
 	m.mu.Lock()
 	e.Restarts = max(0, m.starts-1)
 	m.mu.Unlock()
+	m.serversSoFar().record(epoch, e)
+	e.MissesSyncs = m.Disk != nil && m.Disk.Events().MissesSyncs
 	m.notes.Lock()
 	defer m.notes.Unlock()
 	for i, exit := range m.unasked {
-		e.Exits = append(e.Exits, history.Exit{
-			At: exit.At.Sub(epoch), Status: exit.Status, Tail: slices.Clone(m.tails[i]), DiskFull: exit.Full != "", Refused: exit.Refused,
-		})
+		e.Exits = append(e.Exits, recordOf(exit, m.tails[i], epoch))
 	}
+	slices.SortStableFunc(e.Exits, func(a, b history.Exit) int { return cmp.Compare(a.At, b.At) })
 	if s := m.hung; s != nil {
 		e.Hung = &history.Shutdown{From: s.from.Sub(epoch), To: s.to.Sub(epoch), Tail: slices.Clone(s.tail)}
 	}
+}
+
+func recordOf(exit levers.Exit, tail []string, epoch time.Time) history.Exit {
+	return history.Exit{At: exit.At.Sub(epoch), Status: exit.Status, Tail: slices.Clone(tail), DiskFull: exit.Full != "", Refused: exit.Refused}
 }
 
 // close ends the process in any state, and fetches its log, or all its files.

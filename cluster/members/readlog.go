@@ -55,7 +55,10 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 			e.LogIncomplete = true
 		}
 		line = m.redacted([]string{strings.TrimRight(line, "\r\n")})[0]
-		e.LogIncomplete = e.LogIncomplete || line == procs.LostOutput
+		if line == procs.LostOutput && !e.LogIncomplete {
+			e.Notes = append(e.Notes, fmt.Sprintf("log: line %d: some output is missing", no))
+			e.LogIncomplete = true
+		}
 		if line == procs.KilledInReport {
 			crashes.cutOff()
 			continue

@@ -5,6 +5,7 @@ package simulated
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
@@ -54,6 +55,9 @@ type Process struct {
 	asked    []string // requested ends: "killed", "stopped"
 	state    string   // after the end
 	exit     levers.Exit
+	ports    []int // as in machine.Command
+	servers  procs.ServerLedger
+	quitting bool // it has been sent SIGQUIT
 }
 
 // Pause implements machine.Process: the process gets no turns.
@@ -90,7 +94,10 @@ func (p *Process) Stop(ctx context.Context) error {
 
 // Quit implements machine.Process.
 func (p *Process) Quit(context.Context) error {
-	return p.change(func() { p.signal(syscall.SIGQUIT) })
+	return p.change(func() {
+		p.quitting = true
+		p.signal(syscall.SIGQUIT)
+	})
 }
 
 // signal sends a real signal, which the process notices in its next turn.
@@ -130,10 +137,7 @@ func (p *Process) end() {
 	syscall.Close(p.to)
 	syscall.Close(p.from)
 	p.ended, p.state = true, "exited"
-	p.exit = levers.Exit{At: time.Now(), Status: fmt.Sprintf("exit status %d", status.ExitStatus())}
-	if status.Signaled() {
-		p.exit.Status = "signal: " + status.Signal().String()
-	}
+	p.exit = levers.Exit{At: time.Now(), Status: p.servers.Conclude(procs.StatusOf(status), p.asked)}
 	if end := procs.EndOf(p.exit.Status); slices.Contains(p.asked, end) {
 		p.state, p.exit.Asked = end, true
 	}
@@ -158,7 +162,7 @@ func (p *Process) blameRefusal() {
 	c := p.conductor
 	isMember := !p.brief && p.machine.host != c.network.own
 	// Other processes are asked about, too, so that a call that has ended one of them doesn't count as survived.
-	call := c.refusals.Blame(int(p.shownPID), p.exit.At, refusals.SimulatedWindow)
+	call := c.refusals.Blame(int(p.shownPID), time.Now(), refusals.SimulatedWindow)
 	if call != "" && isMember {
 		c.problem = cmp.Or(c.problem, &Problem{
 			Process: p.name, What: "it crashed right after the simulation had refused its system call " + call,
@@ -216,6 +220,8 @@ func (p *Process) serveProcess(f wire.Frame, data []byte) {
 		p.conductor.refused = cmp.Or(p.conductor.refused, &Unsimulated{Process: p.name, Call: string(data)})
 	case wire.Refused:
 		p.conductor.refusals.Note(int(p.shownPID), string(data), time.Now())
+	case wire.Signal:
+		p.serverEnded(syscall.WaitStatus(f.A), data)
 	case wire.Inventory:
 		if f.ID == p.listing {
 			p.listed <- slices.Clone(data)
@@ -227,6 +233,32 @@ func (p *Process) serveProcess(f wire.Frame, data []byte) {
 		}
 		p.post(now(), answer, nil)
 	}
+}
+
+// serverEnded takes a tracer's news that a process behind the command has ended, after it had listened on some ports. The tracer sends that
+// as a wire.Signal, with the wait status in A, and two bytes of data for each port.
+func (p *Process) serverEnded(status syscall.WaitStatus, ports []byte) {
+	isServer := false
+	for port := range slices.Chunk(ports, 2) {
+		isServer = isServer || slices.Contains(p.ports, int(binary.BigEndian.Uint16(port)))
+	}
+	switch {
+	case !isServer, p.quitting:
+	case len(p.asked) > 0:
+		p.servers.AddInStop(procs.StatusOf(status))
+	default:
+		if status != 0 {
+			p.blameRefusal()
+		}
+		p.servers.Add(levers.Exit{At: time.Now(), Status: procs.StatusOf(status)}, p.log)
+	}
+}
+
+// Servers implements machine.ServerWatcher.
+func (p *Process) Servers() levers.Servers {
+	p.conductor.mu.Lock()
+	defer p.conductor.mu.Unlock()
+	return p.servers.Servers()
 }
 
 func (p *Process) newID() int64 {

@@ -40,7 +40,7 @@ func (m *Machine) launch(c machine.Command, own *ownDisk, stdio duplex) (*Proces
 	p := &Process{
 		name: c.Name, program: filepath.Base(c.Path), machine: m, conductor: conductor, logPath: filepath.Join(dir, filepath.Base(c.Log)), done: make(chan struct{}),
 		sockets: map[int64]*connection{}, bindings: map[int64]*binding{}, lastID: wire.StreamsID,
-		clock: newClock(), disk: own, files: map[int64]*disk.File{},
+		clock: newClock(), disk: own, ports: c.Ports, files: map[int64]*disk.File{},
 	}
 	p.shownPID = int64(firstPID + conductor.number())
 	if err := p.fork(c, dir); err != nil {

@@ -233,6 +233,7 @@ func TestCrashesInTheShutdownOfAContainer(t *testing.T) {
 	for _, test := range []struct{ about, script, want string }{
 		{"behind a script", "SHUTDOWN=SEGV" + server + "; exit", crashed},
 		{"the program", "trap 'kill -SEGV $$' TERM;" + server + " & wait", crashed},
+		{"reaped by a script", "trap 'kill $!; wait; exit 0' TERM; SHUTDOWN=BUS" + server + " & wait", "signal: bus error"},
 		{"a broken pipe", "SHUTDOWN=PIPE" + server + "; exit", ""},
 		{"a helper", "(sh -c 'until [ -e down ]; do sleep 0.01; done; kill -SEGV $$' &); trap 'touch down; exit' TERM;" + server + " & wait", ""},
 	} {

@@ -20,7 +20,7 @@ func explainExits(s *compose.Service, e *history.Evidence) {
 		exit.NeverRan = slices.ContainsFunc(exit.Tail, container.FailedToStart)
 		staysDown := s.Restarts == "" || strings.HasPrefix(s.Restarts, "on-failure") && exit.Status == "exit status 0"
 		isOrderly := procs.EndOf(exit.Status) == "stopped" && !slices.ContainsFunc(exit.Tail, isCrash)
-		exit.Restartable = !staysDown && isOrderly && !exit.NeverRan
+		exit.Restartable = exit.Restartable || !staysDown && isOrderly && !exit.NeverRan
 	}
 	if s.HasOwnStopSignal && e.Hung != nil {
 		e.Hung, e.Notes = nil, append(e.Notes, "it ignored SIGTERM, but Docker would have stopped it with another signal")

@@ -14,6 +14,9 @@ import (
 // status asks a member directly, so it also works while links are cut.
 func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
 	report, _ := r.explainedStatus(ctx, id)
+	if report.Up {
+		r.probes[id].member.NoteServing()
+	}
 	if report.Up && r.Compose != nil {
 		r.probes[id].placement.NoteServing()
 	}

@@ -38,6 +38,14 @@ func runWrapped(t *testing.T, script string, flags ...string) (int, string) {
 	return reports.ExitPass, string(out)
 }
 
+// verdictBehind returns the exit code for a healthy server behind a wrapper. Outside Linux, a shell hides whether its server has crashed.
+func verdictBehind(way string) int {
+	if !platform.Linux && (way == "a shell" || way == "a supervisor") {
+		return reports.ExitUnknown
+	}
+	return reports.ExitPass
+}
+
 // A run only passes if each fault has taken effect: the server's own date has changed, and it has answered nothing while it was down.
 func TestProcessFaultsReachAWrappedServer(t *testing.T) {
 	t.Parallel()
@@ -55,7 +63,7 @@ func TestProcessFaultsReachAWrappedServer(t *testing.T) {
 		t.Run(way, func(t *testing.T) {
 			t.Parallel()
 			tier.NeedsProgram(t, c.needs)
-			if code, out := runWrapped(t, c.script, faults...); code != reports.ExitPass {
+			if code, out := runWrapped(t, c.script, faults...); code != verdictBehind(way) {
 				t.Errorf("exit code %d:\n%s", code, out)
 			}
 		})
@@ -80,11 +88,37 @@ func TestAGracefulStopWaitsForAWrappedServer(t *testing.T) {
 					tier.Needs(t, "user namespaces and ptrace", probes.Tracing())
 				}
 				code, out := runWrapped(t, c.script, "--fault=stop@1s+500ms", "--duration=3s", fmt.Sprint("--simulate=", simulated))
-				if code != reports.ExitPass {
+				if !platform.Linux && way == "a new session" {
+					way = "a shell" // which waits for setsid
+				}
+				if code != verdictBehind(way) {
 					t.Errorf("exit code %d:\n%s", code, out)
 				}
 			})
 		}
+	}
+}
+
+// Redis has no handler for SIGTRAP, so it dies without a word. The loop starts it again, and no write is lost.
+func TestACrashBehindASupervisorIsAViolation(t *testing.T) {
+	t.Parallel()
+	if !platform.Linux {
+		tier.Lacks(t, "Linux, to see how a server behind a script exits")
+	}
+	const script = `ulimit -c 0; "$@" & until [ -e crash ]; do sleep 0.1; done; kill -TRAP $!; wait; while :; do "$@"; done`
+	for _, simulated := range []bool{false, true} {
+		t.Run(fmt.Sprint("simulated=", simulated), func(t *testing.T) {
+			t.Parallel()
+			if simulated {
+				simulates(t)
+				tier.Needs(t, "user namespaces and ptrace", probes.Tracing())
+			}
+			const afterWrites = `(until grep -qrs SET data; do sleep 0.1; done; sleep 1; : >crash) & `
+			code, out := runWrapped(t, afterWrites+script, "--duration=4s", fmt.Sprint("--simulate=", simulated))
+			if code != reports.ExitViolation || !strings.Contains(out, "Member crashed") {
+				t.Errorf("exit code %d:\n%s", code, out)
+			}
+		})
 	}
 }
 

@@ -78,11 +78,17 @@ func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp)
 		if lost := quorumLoss(h, led, led+c.AtLeast).From; c.AtLeast > 0 && lost != history.Forever {
 			c, measured = s.catchUp(h, node, down, Span{led, lost})
 		}
-		if measured {
+		if measured && !leftOnCommand(h, f, node, down.To+c.AtLeast+pollMargin) {
 			all = append(all, c)
 		}
 	}
 	return all
+}
+
+// leftOnCommand reports whether the user's command has ended a member by some time. Nothing restarts it then, so it isn't catching up.
+func leftOnCommand(h *history.History, f *history.Fault, node history.NodeID, until time.Duration) bool {
+	hasExited := func(s history.Status) bool { return s.Node == node && s.State == "exited" }
+	return f.Does(history.Writes) && (h.LeftDuring(f, node) || slices.ContainsFunc(h.StatusesBetween(f.Start, until), hasExited))
 }
 
 // hinders reports whether a fault can make its targets fall behind.

@@ -46,7 +46,7 @@ func (e *earlyCheck) observe(b batch) error {
 func (e *earlyCheck) findCrashes(b batch) {
 	for _, r := range b.records {
 		switch {
-		case r.Fault != nil && r.Fault.EndsProcesses():
+		case r.Fault != nil && (r.Fault.EndsProcesses() || r.Fault.Does(history.Writes)):
 			e.breaking[r.Fault.ID] = *r.Fault
 		case r.Status != nil && b.meta.FinalEnd > 0 && r.Status.At > b.meta.FinalEnd: // asking stuck members for their stacks may end them
 		case r.Status != nil:
@@ -68,7 +68,7 @@ func (e *earlyCheck) findCrashes(b batch) {
 // explains reports whether a fault may have made a member exit. In a storm, several such faults can be active at once.
 func (e *earlyCheck) explains(exit *history.Status) bool {
 	for _, f := range e.breaking {
-		if f.Ends(exit.Node, exit.At) {
+		if f.Ends(exit.Node, exit.At) || f.Commands(exit.Node, exit.At) {
 			return true
 		}
 	}

@@ -49,10 +49,9 @@ func (s *Spec) supervise(stops <-chan os.Signal) (code int, err error) {
 			return 0, os.NewSyscallError("wait4", err)
 		}
 		if ended != program {
-			stop.reaped(ended, status)
 			continue
 		}
-		status = stop.await(status)
+		stop.await(status)
 		if status.Signaled() {
 			return signalBase + int(status.Signal()), nil
 		}

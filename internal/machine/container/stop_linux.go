@@ -3,7 +3,6 @@
 package container
 
 import (
-	"cmp"
 	"slices"
 	"sync"
 	"syscall"
@@ -20,13 +19,7 @@ type gracefulStop struct {
 	ports   []int
 
 	mu      sync.Mutex
-	servers []int               // the processes that listened on the ports when a stop began
-	crash   *syscall.WaitStatus // of a server that init has reaped
-}
-
-// Crashed reports whether a process has died of a signal that points to a bug of its own.
-func Crashed(status syscall.WaitStatus) bool {
-	return slices.Contains([]syscall.Signal{syscall.SIGILL, syscall.SIGABRT, syscall.SIGFPE, syscall.SIGSEGV}, status.Signal())
+	servers []int // the processes that listened on the ports when a stop began
 }
 
 // begin finds the servers, and signals the program.
@@ -42,18 +35,8 @@ func (g *gracefulStop) begin() {
 	_ = syscall.Kill(g.program, syscall.SIGTERM) // it may have ended
 }
 
-// reaped records how a child of init has ended.
-func (g *gracefulStop) reaped(pid int, status syscall.WaitStatus) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if Crashed(status) && slices.Contains(g.servers, pid) {
-		g.crash = &status
-	}
-}
-
-// await is called when the program has ended, and returns when the servers have, too. It returns the status of a server that has
-// crashed, or else that of the program.
-func (g *gracefulStop) await(program syscall.WaitStatus) syscall.WaitStatus {
+// await is called when the program has ended, and returns when the servers have, too. The harness sees for itself how they exit.
+func (g *gracefulStop) await(program syscall.WaitStatus) {
 	const passOnDelay = 2 * time.Second // a program that has handled the signal has probably passed it on
 	if program.Signal() != syscall.SIGTERM {
 		signalAt := time.Now().Add(passOnDelay)
@@ -63,18 +46,15 @@ func (g *gracefulStop) await(program syscall.WaitStatus) syscall.WaitStatus {
 		_ = syscall.Kill(pid, syscall.SIGTERM) // it may have ended since
 	}
 	g.awaitServers(func() bool { return false })
-	return *cmp.Or(g.crash, &program)
 }
 
 // awaitServers reaps children until no server is left, or it is time to give up.
 func (g *gracefulStop) awaitServers(giveUp func() bool) {
 	const pollInterval = 5 * time.Millisecond
 	for {
-		done := len(g.livingServers()) == 0 || giveUp() // before the reaping, so that this sees the last server's status
-		var status syscall.WaitStatus
-		switch ended, _ := syscall.Wait4(-1, &status, syscall.WNOHANG, nil); { // it fails if no child is left
+		done := len(g.livingServers()) == 0 || giveUp()
+		switch ended, _ := syscall.Wait4(-1, nil, syscall.WNOHANG, nil); { // it fails if no child is left
 		case ended > 0:
-			g.reaped(ended, status)
 		case done:
 			return
 		default:

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -27,6 +28,9 @@ const (
 type Disk struct {
 	Options
 	began time.Time
+
+	missesSyncs atomic.Bool // as in levers.DiskEvents
+	mappable    sync.Map    // the inode numbers of the files that are open for reading and writing on FUSE, by their handles
 
 	mu       sync.Mutex // held while an operation takes effect
 	undo     undo
@@ -100,6 +104,7 @@ func (d *Disk) Events() levers.DiskEvents {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	e := d.events
+	e.MissesSyncs = d.missesSyncs.Load()
 	for _, since := range d.waiting {
 		e.Longest = max(e.Longest, time.Since(since))
 	}

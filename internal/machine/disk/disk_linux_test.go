@@ -79,6 +79,16 @@ func act(words []string) error {
 	case "punch": // punch FILE frees its first page
 		const keepSizeAndPunchHole = 3
 		return open(os.O_RDWR, func(f *os.File) error { return syscall.Fallocate(int(f.Fd()), keepSizeAndPunchHole, 0, pageBytes) })
+	case "poke": // poke FILE TEXT writes through a mapping, to the third page. The file stays open, because closing it would write that back.
+		fd, err := syscall.Open(path(1), syscall.O_RDWR, 0)
+		if err != nil {
+			return err
+		}
+		mapped, err := syscall.Mmap(fd, 0, 3*pageBytes, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+		if err == nil {
+			copy(mapped[2*pageBytes:], words[2])
+		}
+		return err
 	case "sync-all":
 		syscall.Sync()
 		return nil
@@ -275,6 +285,23 @@ func TestPowerLoss(t *testing.T) {
 				t.Errorf("lost: %+v", e)
 			}
 		})
+	}
+}
+
+// sync covers what was written through a mapping, even to a file that has been renamed since.
+func TestSyncCoversMappings(t *testing.T) {
+	tr := newTrial(t)
+	tr.start("grow a", "grow b", "poke a one", "rename a c", "sync-all", "poke b two")
+	if log := tr.until("done"); strings.Count(log, ": ok") != 6 {
+		t.Fatalf("the script failed:\n%s", log)
+	}
+	tr.Darken(t.Context(), levers.PowerCut{}, nil)
+	tr.kill()
+	if err := tr.Lose(levers.PowerCut{}); err != nil {
+		t.Fatal(err)
+	}
+	if got := tr.files(); got != "b= c=one" || tr.Events().MissesSyncs {
+		t.Errorf("left: %s, with %+v", got, tr.Events())
 	}
 }
 

@@ -81,6 +81,8 @@ func enter(harness *net.UnixConn, folder string, command []string) error {
 	return fmt.Errorf("start %s: %w", command[0], syscall.Exec(command[0], command, env))
 }
 
+const fileSystemType = "fuse.whitewater"
+
 // mount puts a file system in place of the folder, for this process only.
 func mount(folder string) (fd int, err error) {
 	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
@@ -92,7 +94,7 @@ func mount(folder string) (fd int, err error) {
 	}
 	// A server may drop root. No other user gets in by allow_other, because only this process has the mount.
 	options := fmt.Sprintf("fd=%d,rootmode=%o,user_id=%d,group_id=%d,max_read=%d,allow_other", fd, syscall.S_IFDIR, os.Geteuid(), os.Getegid(), requestBytes)
-	if err := syscall.Mount("whitewater", folder, "fuse.whitewater", syscall.MS_NOSUID|syscall.MS_NODEV, options); err != nil {
+	if err := syscall.Mount("whitewater", folder, fileSystemType, syscall.MS_NOSUID|syscall.MS_NODEV, options); err != nil {
 		return 0, fmt.Errorf("mount a FUSE file system: %w", err)
 	}
 	return fd, nil

@@ -46,6 +46,7 @@ func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, s
 			return nil, 0, errno
 		}
 	}
+	h.noteOpen(n.StableAttr().Ino, flags)
 	return h, options | fuse.FOPEN_KEEP_CACHE, 0
 }
 
@@ -66,6 +67,9 @@ func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out 
 	h := n.handle(inner)
 	if flags&syscall.O_TRUNC != 0 && out.Size > 0 { // it was there already
 		errno = h.resize(0)
+	}
+	if errno == 0 {
+		h.noteOpen(inode.StableAttr().Ino, flags)
 	}
 	return inode, h, options, errno
 }

@@ -64,7 +64,7 @@ func (d *Disk) Start(c procs.Command) (*procs.Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.serve(ours); err != nil {
+	if err := d.serve(ours, proc); err != nil {
 		if errors.Is(err, procs.ErrEnded) {
 			err = errors.New(strings.Join(append(proc.Tail(1), "no file system could be mounted"), ": "))
 		}
@@ -76,7 +76,7 @@ func (d *Disk) Start(c procs.Command) (*procs.Process, error) {
 }
 
 // serve receives the mount from the process, and serves it until the process has ended.
-func (d *Disk) serve(process *net.UnixConn) error {
+func (d *Disk) serve(process *net.UnixConn, tree *procs.Process) error {
 	if err := process.SetDeadline(time.Now().Add(startTimeout)); err != nil {
 		return err
 	}
@@ -107,8 +107,10 @@ func (d *Disk) serve(process *net.UnixConn) error {
 		server.Serve()
 		close(unmounted)
 	}()
-	if listener, err := procs.Receive(process); err == nil { // a container's own filter may be in the way
-		go procs.ServeSyncs(listener, func() bool { return closed(unmounted) }, func() syscall.Errno { return d.BeginSyncAll().Finish(false) })
+	if listener, err := procs.Receive(process); err == nil {
+		go procs.ServeSyncs(listener, func() bool { return closed(unmounted) }, func() syscall.Errno { return d.syncAll(tree) })
+	} else { // a container's own filter may be in the way
+		d.missesSyncs.Store(true)
 	}
 	_, err = process.Write([]byte("!"))
 	return err

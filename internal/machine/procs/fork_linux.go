@@ -68,6 +68,9 @@ func Run(cmd *exec.Cmd) error {
 // ptraceKills is set once a seccomp filter has killed a child for calling ptrace. Each further attempt might leave another core dump.
 var ptraceKills atomic.Bool
 
+// ptraceWorks is set once a child has survived calling ptrace, so that the harness can risk it, too.
+var ptraceWorks atomic.Bool
+
 // forkHeld is like fork, but calls prepare before the program's first instruction. It holds the process with ptrace, because a wrapper would
 // hide the errors of execve. If it returns false, nothing has been started, and the command can still be used. The command's streams must be files.
 func forkHeld(cmd *exec.Cmd, prepare func(pid int)) bool {
@@ -91,6 +94,7 @@ func forkHeld(cmd *exec.Cmd, prepare func(pid int)) bool {
 			return
 		}
 		*cmd = traced
+		ptraceWorks.Store(true)
 		prepare(cmd.Process.Pid)
 		_ = unix.PtraceDetach(cmd.Process.Pid) // this only fails if the process has been killed
 		started <- true

@@ -12,7 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
-// A log that grows beyond its limit keeps KeptBytes of its beginning and of its end, with the line gap between them.
+// A log that grows beyond its limit keeps KeptBytes of its beginning and of its end, with the line gap and the middle's crash
+// reports between them.
 const (
 	DefaultLogBytes = 128 << 20
 	KeptBytes       = 4 << 20
@@ -33,6 +34,9 @@ type Log struct {
 
 // shortening is one lock for all logs, because processes may share one.
 var shortening sync.RWMutex
+
+// searching is held for the whole work of shortening a log. The search of its middle takes long, and holds up no reader or writer.
+var searching sync.Mutex
 
 // WatchLog limits a log of this size until Close is called.
 func WatchLog(path string, size, limit int64) *Log {
@@ -55,12 +59,32 @@ func (l *Log) Close() {
 
 // shortenAbove shortens the log if it is larger than the limit. If that fails, the log stays as long as it is.
 func (l *Log) shortenAbove(limit int64) {
-	if info, err := os.Stat(l.path); err != nil || info.Size() <= limit {
+	isShort := func() bool {
+		info, err := os.Stat(l.path)
+		return err != nil || info.Size() <= limit
+	}
+	if isShort() {
 		return
 	}
+	searching.Lock()
+	defer searching.Unlock()
+	if isShort() { // another process with the same log was faster
+		return
+	}
+	file, err := os.OpenFile(l.path, os.O_RDWR, 0)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	size, err := file.Seek(0, io.SeekEnd)
+	if err != nil {
+		return
+	}
+	end := size - KeptBytes
+	reports := crashReports(file, KeptBytes, end)
 	shortening.Lock()
 	defer shortening.Unlock()
-	if removed, err := shorten(l.path); err == nil {
+	if removed, err := replaceMiddle(file, end, reports); err == nil {
 		l.cut = true
 		if l.begun > KeptBytes {
 			l.begun = max(KeptBytes, l.begun-removed)
@@ -68,28 +92,38 @@ func (l *Log) shortenAbove(limit int64) {
 	}
 }
 
-// shorten moves the end of a file up to its beginning, and returns by how many bytes. Writers append, so they continue at the new end.
-// What they write between the last read and the truncation is lost.
-func shorten(path string) (removed int64, err error) {
-	file, err := os.OpenFile(path, os.O_RDWR, 0)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { err = errors.Join(err, file.Close()) }()
+// maxBacklogBytes limits how much may be written during a search of the log. Otherwise, a process could outrun every search.
+const maxBacklogBytes = DefaultLogBytes
+
+// replaceMiddle puts the gap and some crash reports between a file's beginning and the part from end on. It returns by how many bytes that
+// part has moved. Writers append, so they continue at the new end. The merger waits until then, but what a process writes to the log
+// itself between the last read and the truncation is lost.
+func replaceMiddle(file *os.File, end int64, reports []byte) (removed int64, err error) {
 	size, err := file.Seek(0, io.SeekEnd)
-	if err != nil || size <= shortBytes {
-		return 0, err
-	}
-	if _, err := file.WriteAt([]byte(gap), KeptBytes); err != nil {
-		return 0, err
-	}
-	to := int64(KeptBytes + len(gap))
-	const most = 2 * KeptBytes // with what is written during the copy, which may never end
-	n, err := io.Copy(io.NewOffsetWriter(file, to), io.NewSectionReader(file, size-KeptBytes, most))
 	if err != nil {
 		return 0, err
 	}
-	return size - shortBytes, file.Truncate(to + n)
+	if size-end > maxBacklogBytes {
+		end, reports = size-KeptBytes, append(reports, LostOutput+"\n"...)
+	}
+	middle := append([]byte(gap), reports...)
+	to := KeptBytes + int64(len(middle))
+	if to > end {
+		return 0, errors.New("nothing can be left out")
+	}
+	if _, err := file.WriteAt(middle, KeptBytes); err != nil {
+		return 0, err
+	}
+	most := size - end + maxBacklogBytes // with what is written during the copy, which may never end
+	n, err := io.Copy(io.NewOffsetWriter(file, to), io.NewSectionReader(file, end, most))
+	if err != nil {
+		return 0, err
+	}
+	if n == most {
+		lost, _ := file.WriteAt([]byte("\n"+LostOutput+"\n"), to+n) // it overwrites what is there, so it needs no space
+		n += int64(lost)
+	}
+	return end - to, file.Truncate(to + n)
 }
 
 // Tail returns the last lines of the process, without those of earlier ones.
@@ -97,6 +131,19 @@ func (l *Log) Tail(lines int) []string {
 	shortening.RLock()
 	defer shortening.RUnlock()
 	return tail(l.path, l.begun, lines)
+}
+
+// tailAfter is Tail without the lines before a position. It also returns the position of the log's end.
+func (l *Log) tailAfter(from int64, lines int) (found []string, end int64) {
+	shortening.RLock()
+	defer shortening.RUnlock()
+	if info, err := os.Stat(l.path); err == nil {
+		end = info.Size()
+	}
+	if from > end { // the log has been shortened
+		from = 0
+	}
+	return tail(l.path, max(l.begun, from), lines), end
 }
 
 // Shortened reports whether the middle of a log was left out.

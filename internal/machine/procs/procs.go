@@ -42,6 +42,8 @@ type Command struct {
 	// Tree makes everything that the process starts a part of it, also in other groups and sessions. Signals, limits, and totals then
 	// cover the whole tree, and the process has only ended when all of it has.
 	Tree bool
+	// Ports are those on which the server in the Tree listens. See Process.Servers.
+	Ports []int
 	// Wrapper is a command that runs first, such as nsenter, and then replaces itself with the program; nil = none.
 	Wrapper []string
 	// Killed is called after every SIGKILL, so that requests that the process waits for can be answered. Until then, it can't end.
@@ -64,6 +66,7 @@ type Process struct {
 	merger  *merger // nil = the process writes to the log itself
 	group   int     // also the pid
 	tree    *tree   // nil = signals only go to the group
+	servers serverWatch
 	done    chan struct{}
 	killed  func()
 	refused func(crash time.Time) string
@@ -116,6 +119,7 @@ func Start(c Command) (*Process, error) {
 		p.paused.query = p.tree.isStopped
 	}
 	p.log = WatchLog(c.Log, info.Size(), c.LogBytes)
+	p.servers.start(p, c.Ports)
 	go p.reap(cmd)
 	if c.Own == nil {
 		return p, nil
@@ -169,13 +173,17 @@ func (p *Process) reap(cmd *exec.Cmd) {
 		wait = (*exec.Cmd).Wait
 	}
 	err := wait(cmd)
-	status := "exit status 0"
+	status := succeeded
 	if err != nil {
 		status = err.Error()
 	}
 	if p.tree != nil {
 		p.endTree(status)
 	}
+	p.mu.Lock()
+	asked := p.asked
+	p.mu.Unlock()
+	status = p.servers.conclude(status, asked)
 	_ = p.Lift() // the process has ended, but its control group hasn't
 	p.merger.finish()
 	p.log.Close()
@@ -187,15 +195,9 @@ func (p *Process) reap(cmd *exec.Cmd) {
 	if p.state == "killed" {
 		p.merger.markKill()
 	}
-	p.exit = Exit{At: time.Now(), Status: status, Asked: p.state != "exited"}
-	if !p.exit.Asked {
-		p.exit.Full = full(filepath.Dir(p.log.path))
-	}
-	if !p.exit.Asked && err != nil {
-		p.exit.ProcessLimit = budget.Process.ExhaustedProcessLimit()
-	}
-	if !p.exit.Asked && err != nil && p.refused != nil {
-		p.exit.Refused = p.refused(p.exit.At)
+	p.exit = Exit{At: time.Now(), Status: status, Asked: true}
+	if p.state == "exited" {
+		p.exit = p.unaskedExit(status)
 	}
 	if state := cmd.ProcessState; state != nil {
 		p.exit.CPU = state.UserTime() + state.SystemTime()
@@ -204,6 +206,23 @@ func (p *Process) reap(cmd *exec.Cmd) {
 	p.merger.removeSpools() // only now, because the freed space would hide that the disk was full
 	close(p.done)
 }
+
+// unaskedExit describes an exit that has just happened, with whatever the machine lacked at that moment.
+func (p *Process) unaskedExit(status string) Exit {
+	exit := Exit{At: time.Now(), Status: status, Full: full(filepath.Dir(p.log.path))}
+	if status == succeeded {
+		return exit
+	}
+	exit.ProcessLimit = budget.Process.ExhaustedProcessLimit()
+	if p.refused != nil {
+		exit.Refused = p.refused(exit.At)
+	}
+	return exit
+}
+
+// Servers returns what has been seen of the processes that listen on Command.Ports, other than the command itself. If the command ends
+// with its server, or the server fails in a graceful stop, that is the Exit of the process instead.
+func (p *Process) Servers() levers.Servers { return p.servers.servers() }
 
 // EndOf returns the request that explains this end of a process, if there was one. One that was asked to stop and then killed
 // may end in either way. Many servers exit with a code other than 0 after SIGTERM. Only crashCodes mean a crash.
@@ -218,8 +237,8 @@ func EndOf(status string) string {
 	return ""
 }
 
-// crashCodes are the exit codes of a panic in Go and in Rust, and of a shell whose child died of SIGILL, SIGABRT, SIGFPE, or SIGSEGV.
-var crashCodes = []string{"2", "101", "132", "134", "136", "139"}
+// crashCodes are the exit codes of a panic in Go and in Rust, and of a shell whose child died of a signal that IsCrashSignal knows.
+var crashCodes = []string{"2", "101", "132", "133", "134", "135", "136", "139"}
 
 // PID returns the process ID. Another process may have it once Done is closed.
 func (p *Process) PID() int { return p.group }
@@ -363,6 +382,12 @@ func (p *Process) Interrupt() error {
 func (p *Process) Signal(sig syscall.Signal) error {
 	if exit, ended := p.Exit(); ended {
 		return fmt.Errorf("%v to %s (pid %d): it has exited: %s", sig, p.name, p.group, exit.Status)
+	}
+	switch sig {
+	case syscall.SIGTERM:
+		p.servers.beginStop()
+	case syscall.SIGKILL, syscall.SIGQUIT:
+		p.servers.end()
 	}
 	var err error
 	if p.tree != nil {

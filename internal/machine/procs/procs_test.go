@@ -22,6 +22,9 @@ import (
 
 // The test binary also runs as the child processes, so no other program is needed.
 func TestMain(m *testing.M) {
+	if len(steps) > 0 {
+		takeSteps()
+	}
 	switch os.Getenv("PROCS_TEST") {
 	case "":
 		os.Exit(m.Run())

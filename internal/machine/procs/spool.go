@@ -24,6 +24,7 @@ type spool struct {
 	limitBytes int64 // of the log
 
 	offset   int64
+	freed    int64  // the space before this offset
 	overlap  []byte // what precedes the offset
 	modified time.Time
 	behind   bool   // the last read didn't reach the end
@@ -39,8 +40,7 @@ func (s *spool) create() (*os.File, error) {
 
 func (s *spool) remove() { _ = os.Remove(s.path) } // a leftover only takes space
 
-// read adds the next chunk to what is pending. It empties a spool that has outgrown the log's limit. That may drop output, but only of a
-// log whose middle is left out anyway.
+// read adds the next chunk to what is pending. It frees the space of a spool that has outgrown the log's limit.
 func (s *spool) read() error {
 	info, err := os.Stat(s.path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -60,16 +60,22 @@ func (s *spool) read() error {
 	}
 	defer file.Close()
 	if s.overwritten(file) {
-		s.offset, s.overlap = 0, nil
+		s.offset, s.freed, s.overlap = 0, 0, nil
 	}
-	tooLarge := s.offset > s.limitBytes
-	if tooLarge {
+	tooLarge := s.offset-s.freed > s.limitBytes
+	if tooLarge && info.Size()-s.offset <= maxBacklogBytes {
+		if err := punchHole(file, s.offset-overlapBytes); err == nil {
+			s.freed, tooLarge = s.offset, false
+		}
+	}
+	if tooLarge { // truncating drops what hasn't been read by then
+		s.pending = append(s.pending, "\n"+LostOutput+"\n"...)
 		s.offset = max(s.offset, info.Size()-chunkBytes/2)
 	}
 	chunk, err := io.ReadAll(io.NewSectionReader(file, s.offset, chunkBytes))
 	if tooLarge {
 		err = errors.Join(err, file.Truncate(0))
-		s.offset, s.overlap = 0, nil
+		s.offset, s.freed, s.overlap = 0, 0, nil
 	} else if len(chunk) > 0 {
 		s.offset += int64(len(chunk))
 		s.overlap = bytes.Clone(chunk[max(0, len(chunk)-overlapBytes):])

@@ -112,6 +112,7 @@ func (p *Process) endTree(rootStatus string) {
 			}
 		}
 		if !isShuttingDown {
+			p.servers.end()
 			err := p.tree.signal(sigKill)
 			if p.killed != nil {
 				p.killed()

@@ -4,6 +4,7 @@ package kernel
 
 import (
 	"fmt"
+	"os"
 	"slices"
 
 	"golang.org/x/sys/unix"
@@ -82,6 +83,7 @@ func (t *thread) patchAuxiliaryVector() {
 		case atVDSO:
 			store(t, address+wordBytes, uint64(vdso.Address))
 		case atNull:
+			t.process.program, _ = os.Readlink(fmt.Sprintf("/proc/%d/exe", t.TID)) // a stopped tracee has one
 			t.process.auxv = t.readBytes(start, make([]byte, address+2*wordBytes-start))
 			return
 		}

@@ -31,12 +31,13 @@ type kernel struct {
 	container *container.Spec // nil = the program sees the host's files
 	entropy   io.Reader       // for the program; the scheduler has its own source
 
-	stage, dir  string     // the simulation's root directory on the host, and the program's directory within that
-	processes   []*process // that haven't ended, in the order of their start
-	main        *process   // the guest ends with it
-	exit        *unix.WaitStatus
-	stopping    stopping
-	brokenReads bool // as in wire.Turn
+	stage, dir   string     // the simulation's root directory on the host, and the program's directory within that
+	processes    []*process // that haven't ended, in the order of their start
+	main         *process   // the guest ends with it
+	exit         *unix.WaitStatus
+	stopping     stopping
+	earlyCrashes map[string]unix.WaitStatus // by program: of processes that weren't listening, while no other was
+	brokenReads  bool                       // as in wire.Turn
 
 	sockets     map[int64]*socket // by their IDs in frames
 	connections int               // that the program has opened
@@ -54,6 +55,7 @@ type kernel struct {
 func Run() int {
 	k := &kernel{sockets: map[int64]*socket{}, inodes: inodeTable{known: map[inodeKey]*inode{}, used: map[uint64]bool{}}}
 	k.watched, k.refused, k.watchdog.asked = map[uint64]bool{}, map[string]bool{}, map[int]time.Duration{}
+	k.earlyCrashes = map[string]unix.WaitStatus{}
 	k.session = ptrace.Session{OwnsChildren: true, Interrupted: k.checkForSpin}
 	k.guard(k.loadConfig)
 	k.start = k.conductor.readStart()

@@ -20,6 +20,9 @@ type process struct {
 	descriptors map[int]*openFile
 	aio         map[uint64]*aioContext
 	identity    container.Identity
+	program     string // the path of its executable
+	served      []int  // the ports on which it has begun to listen, or that an earlier server has left to it
+	accepted    []int  // the ports on which it has accepted connections
 
 	changes  waitQueue // for the end of a child or of a thread, and for a child's execve
 	signals  waitQueue
@@ -39,6 +42,7 @@ func (k *kernel) addProcess(parent *process) *process {
 	p := &process{kernel: k, parent: parent, descriptors: map[int]*openFile{}, aio: map[uint64]*aioContext{}, identity: k.user().Identity()}
 	if parent != nil {
 		p.faultAction, p.sharesMemory, p.auxv, p.identity = parent.faultAction, parent.sharesMemory, parent.auxv, parent.identity
+		p.program = parent.program
 		for fd, f := range parent.descriptors {
 			p.install(fd, f)
 		}
@@ -123,6 +127,7 @@ func (p *process) end() {
 	}
 	k.processes = without(k.processes, p)
 	k.sandbox.Reap()
+	p.reportEnd(*leader.status)
 	p.closeAll()
 	p.deleteTimers()
 	p.alarm.stop()

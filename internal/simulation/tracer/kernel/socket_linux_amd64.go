@@ -198,6 +198,9 @@ func (t *thread) listen(a args) result {
 	defer t.file(a.int(0)).retain().release()
 	t.bindAnyPort(s)
 	s.state = listening
+	if s.isIP() {
+		t.process.beginServing(s.local.Port())
+	}
 	s.send(wire.Frame{Kind: wire.Listen}, nil)
 	return 0
 }
@@ -232,6 +235,7 @@ func (t *thread) accept(a args) result {
 		fd := t.newDescriptor(s.backlog[0], a.int(3))
 		if fd >= 0 {
 			s.backlog = s.backlog[1:]
+			t.process.noteAccept(s)
 		}
 		return fd
 	})

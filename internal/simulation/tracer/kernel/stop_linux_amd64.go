@@ -4,14 +4,10 @@ package kernel
 
 import (
 	"cmp"
-	"maps"
 	"slices"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/whitewater-kv/whitewater/internal/machine/container"
 )
 
 // stopping is a graceful stop, which works as in a real run: the server may be behind a wrapper that ends first. See procs.Process.endTree,
@@ -23,8 +19,7 @@ type stopping struct {
 	signalAt int64            // from then on, orphans outside of the group get SIGTERM, or a container's servers do
 	signaled []*process
 
-	servers []*process       // of a container: those that listened on its ports when the stop began, and haven't ended
-	crash   *unix.WaitStatus // of one of them; unlike a real init, the tracer also sees one that a script reaps
+	servers []*process // of a container: those that listened on its ports when the stop began, and haven't ended
 }
 
 // passOnNanos is how long an orphan is left alone if the main process has handled SIGTERM, and so has probably passed it on.
@@ -54,12 +49,9 @@ func (k *kernel) signalGroup(signal unix.Signal) {
 // stopContainer finds the servers, and signals the main process.
 func (k *kernel) stopContainer() {
 	s := &k.stopping
-	isListener := func(f *openFile) bool {
-		socket, isSocket := f.object.(*socket)
-		return isSocket && socket.state == listening && socket.isIP() && slices.Contains(k.container.Ports, socket.local.Port())
-	}
+	isListed := func(port int) bool { return slices.Contains(k.container.Ports, port) }
 	for _, p := range k.processes {
-		if slices.ContainsFunc(slices.Collect(maps.Values(p.descriptors)), isListener) && !slices.Contains(s.servers, p) {
+		if slices.ContainsFunc(p.listeningPorts(), isListed) && !slices.Contains(s.servers, p) {
 			s.servers = append(s.servers, p)
 		}
 	}
@@ -77,16 +69,13 @@ func (k *kernel) processEnded(p *process, status *unix.WaitStatus) {
 			s.signalAt = k.clock.Now
 		}
 	}
-	if slices.Contains(s.servers, p) && container.Crashed(syscall.WaitStatus(*status)) {
-		s.crash = status
-	}
 	s.servers = without(s.servers, p)
 	awaited := k.processes
 	if k.container != nil {
 		awaited = s.servers
 	}
 	if s.status != nil && (!s.asked || len(awaited) == 0) {
-		k.exit = cmp.Or(s.crash, s.status)
+		k.exit = s.status
 	}
 }
 

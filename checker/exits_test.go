@@ -1,0 +1,9 @@
+package checker
+
+import (
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/checker/health"
+)
+
+func TestExits(t *testing.T) { runCases(t, "crashes/exits", health.Crashes) }
