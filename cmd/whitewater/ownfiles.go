@@ -19,7 +19,7 @@ const markdownSignature = "\n<!-- Written by Whitewater. -->\n"
 // fingerprints match the files that Whitewater writes, by their format, and not those of other tools in the same format. The exports
 // for elle and jepsen have none, because they look like Jepsen's own histories.
 var fingerprints = map[string]*regexp.Regexp{
-	"junit": regexp.MustCompile(`<property name="program" value="whitewater|<testsuite name="compare" .*\s+<properties>\s+<property name="verdict"`),
+	"junit": regexp.MustCompile(`<property name="verdict" value="[A-Z ]+".*\s+<property name="exit_code"|<testsuite name="compare" .*\s+<properties>\s+<property name="verdict"`),
 	"bench": regexp.MustCompile(`(?m)^Unit ok-ops/s `),
 	"html": regexp.MustCompile(`^<!doctype html>\n<html lang="[\w-]+">\n<head>\n<meta charset="utf-8">\n` +
 		`<meta http-equiv="Content-Security-Policy" .*\n<meta name="viewport" .*\n<meta name="color-scheme" `),
