@@ -54,7 +54,7 @@ func targetTable(t *Target, n Names) object {
 		{"election-timeout", "time without a heartbeat before a member starts an election; 0 = the server's default. With a target file, it replaces the file's `election-timeout` and doesn't change the server", duration(&t.Election)},
 		{"snapshot-count", "number of log entries between snapshots; 0 = the server's default", integer(&t.SnapshotCount)},
 		{"vary", "choose etcd's settings for snapshots, compactions, elections, the database, logs, tokens, and features at random, from the seed; the report shows them. Releases that have no flag for one of them get a configuration file, unless there are `args` or `tls`. With a target file, choose among its `settings`", boolean{&t.Vary}},
-		{"tls", "encrypt client and peer traffic, with temporary certificates", boolean{&t.TLS}},
+		{"tls", "encrypt client and peer traffic, with temporary certificates; with --hosts or --kube, only --tls=false turns it off", boolean{&t.TLS}},
 		{"auth-token", "enable authentication with this token type; with none, the default, it is only enabled for the auth workload", choiceOrNone(&t.AuthToken, "simple", "jwt")},
 		{"unsafe-no-fsync", "let members acknowledge writes before they are on disk", boolean{&t.UnsafeNoFsync}},
 		{"assertions", "make members check their own invariants (ETCD_VERIFY=all, etcd 3.5 and later); reads become much slower", boolean{&t.Assertions}},

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -18,7 +17,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -119,15 +117,16 @@ func TestCorrectDrivers(t *testing.T) {
 	}
 }
 
-// A check that is asked for, and gets none of its input, is reported as untested.
+// A check that is asked for, and gets none of its input, keeps the run from passing.
 func TestChecksWithoutInput(t *testing.T) {
 	t.Parallel()
 	sum := runInMemory(t, plantedBug{workload: "register"}, nil, append([]string{"linearizable"}, checksWithOwnInput...)...)
-	var text strings.Builder
-	must(t, terminal.WriteResult(&text, sum, terminal.Style{}))
+	if sum.Exit != reports.ExitUnknown {
+		t.Errorf("exit code %d, %s", sum.Exit, sum.Reason)
+	}
 	for _, name := range checksWithOwnInput {
-		if !strings.Contains(text.String(), "untested  "+name+": ") {
-			t.Errorf("the result doesn't say that %s had nothing to check:\n%s", name, &text)
+		if !slices.ContainsFunc(sum.Coverage(), func(c history.Coverage) bool { return c.Check == name && c.Blocks() }) {
+			t.Errorf("the coverage record doesn't say that %s had nothing to check: %v", name, sum.Coverage())
 		}
 	}
 }
