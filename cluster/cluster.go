@@ -128,6 +128,7 @@ type Cluster struct {
 type API struct {
 	Tried       int
 	Differences []string // a feature each: "delete: refused"
+	HadData     bool     // the server didn't start empty, so it may belong to someone else
 	// Etcd is the version of a server that has turned out to be etcd. Otherwise, NotEtcd says which response has ruled that out.
 	Etcd, NotEtcd string
 	// Adapt returns a request without the parts that the server would ignore, or false if it needs a feature that the server lacks.

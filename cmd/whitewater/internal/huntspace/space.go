@@ -59,6 +59,9 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 		}
 		space.NoDisks, space.PowerCuts = true, false
 	}
+	if r.StartsWithData(ctx, base, c.store) {
+		gaps = append(gaps, spareData(space, o)...)
+	}
 	if rejected := fit.Decide(subjects, gaps); len(rejected) > 0 {
 		return nil, nil, runner.Refuse(rejected, "")
 	}
