@@ -42,6 +42,7 @@ func (j *judging) excuse(ctx context.Context, results []Result) error {
 			results[i].Doubt = "no-answers"
 		}
 	}
+	excuseMissedSyncs(j.stream.Outline, results, j.lim)
 	if err := excuseLost(ctx, j.stream, results, j.lim); err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ var ofCrashes = []Excuse{
 	},
 	{
 		Name:     "restart-policy",
-		Reason:   "a member exited without a crash, and its Compose file has a restart policy, which Whitewater doesn't apply",
+		Reason:   "a member exited without a crash, and its wrapper or its Compose file's restart policy may expect that",
 		Unknown:  true,
 		Symptoms: crashKinds + "; " + unreachableKinds,
 		Covers:   followsExit(func(x history.Exit) bool { return x.Restartable }),

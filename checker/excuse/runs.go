@@ -1,8 +1,11 @@
 package excuse
 
 import (
+	"slices"
+
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/lastwords"
 )
 
 // The excuses that take back all findings of a check, because the history may not be what the store was really asked; see TakeBack.
@@ -13,6 +16,9 @@ const (
 	ConfusedClient  = "confused-client"
 	TooLarge        = "too-large-to-blame"
 )
+
+// MissedSyncs covers single findings, and also takes back those of the checks that search a whole history.
+const MissedSyncs = "missed-syncs"
 
 var ofRuns = []Excuse{
 	{
@@ -39,6 +45,23 @@ var ofRuns = []Excuse{
 		Reason:  "the client program or the load generators' clocks may be at fault; ruling that out requires the whole history, which doesn't fit in memory",
 		Unknown: true,
 	},
+	{
+		Name:    MissedSyncs,
+		Reason:  "this machine can't pass sync and syncfs on to a simulated disk, so a power loss may have dropped data that is durable on Linux",
+		Unknown: true,
+		Covers:  followsMissedSyncs,
+	},
+}
+
+// followsMissedSyncs reports whether a finding may come from a power loss, real or computed, on a disk that doesn't see all syncs.
+func followsMissedSyncs(h *history.History, f *verdict.Finding) bool {
+	switch {
+	case f.Check == "power-cuts":
+		return slices.ContainsFunc(h.Evidence, func(e history.Evidence) bool { return e.MissesSyncs })
+	case slices.Contains([]string{lastwords.Race, lastwords.BusyLoop, lastwords.Sanitizer}, f.Kind):
+		return false
+	}
+	return slices.ContainsFunc(h.Faults, func(fault history.Fault) bool { return fault.MissedSyncs && fault.Start <= f.At })
 }
 
 // TakeBack makes a check's violations unknown, if the named excuse is available. What was found stays in the details.
