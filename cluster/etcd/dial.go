@@ -61,11 +61,12 @@ func (d *dialler) secure(a address) *tls.Config {
 type identity struct {
 	cluster, member uint64
 	current         *atomic.Uint64 // the member's ID, if it may change; nil = it doesn't
+	statuses        *statusGate    // for the status requests that check it
 	proxied         bool           // etcd's gRPC proxy makes some answers itself, without IDs
 }
 
 func (s *system) expect(id history.NodeID) identity {
-	return identity{cluster: s.id, current: &s.nodes[id].member}
+	return identity{cluster: s.id, current: &s.nodes[id].member, statuses: &s.nodes[id].statuses}
 }
 
 // open returns a client that connects when it is first used, and again after a connection is lost.
@@ -173,11 +174,13 @@ func (s *system) reach(id history.NodeID) (cluster.Way, error) {
 
 // prove checks the identity of the member on the gRPC connection.
 func (c *client) prove(ctx context.Context) error {
-	response, err := pb.NewMaintenanceClient(c.conn).Status(ctx, &pb.StatusRequest{})
-	if err != nil {
-		return err
-	}
-	return c.expect.check(headerOf(response.GetHeader()))
+	return c.expect.statuses.pass(ctx, func() error {
+		response, err := pb.NewMaintenanceClient(c.conn).Status(ctx, &pb.StatusRequest{})
+		if err != nil {
+			return err
+		}
+		return c.expect.check(headerOf(response.GetHeader()))
+	})
 }
 
 var errOtherMember = errors.New("not the expected member")

@@ -126,6 +126,14 @@ func (c *client) await(ctx context.Context) error {
 
 // askIdentity asks a member for its own ID and that of its cluster, on the fast path.
 func (c *client) askIdentity(ctx context.Context) (header history.Header, sent bool, err error) {
+	err = c.expect.statuses.pass(ctx, func() (err error) {
+		header, sent, err = c.sendIdentityRequest(ctx)
+		return err
+	})
+	return header, sent, err
+}
+
+func (c *client) sendIdentityRequest(ctx context.Context) (header history.Header, sent bool, err error) {
 	call := &unary.Call{Method: c.methods.status}
 	if c.proof != nil {
 		call.Method, call.Request = c.methods.rng, c.proof

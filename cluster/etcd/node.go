@@ -17,6 +17,7 @@ type node struct {
 	id history.NodeID
 
 	removed  atomic.Bool   // from the cluster
+	statuses statusGate    // for Whitewater's own status requests
 	member   atomic.Uint64 // its ID, which changes when it is replaced
 	former   []uint64      // its earlier IDs
 	earlier  []history.Era // its part in the clusters that restores have ended

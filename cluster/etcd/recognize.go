@@ -81,10 +81,12 @@ func (s *system) examine(ctx context.Context, c *cluster.Cluster, id history.Nod
 // extend gives a cluster of another driver etcd's statuses, hashes, and Admin lever. That driver still says whether a member runs and is ready.
 func (s *system) extend(c *cluster.Cluster) {
 	processStatus, collect := c.Status, c.Collect
+	proposer, removes := c.Upkeep.(cluster.Proposer)
 	c.Admin, c.Leaderless = admin{s}, false
 	c.Status = func(ctx context.Context, id history.NodeID) history.Status {
 		process := processStatus(ctx, id)
-		if !process.Up {
+		// A status request can crash a member that has been removed (etcd 21966).
+		if !process.Up || removes && proposer.Leaving(id) {
 			return process
 		}
 		report := s.status(ctx, id)

@@ -169,6 +169,7 @@ func (x snapshots) restore(ctx context.Context, n *node, file string, flags ...s
 		return err
 	}
 	n.removed.Store(false)
+	n.statuses.open()
 	args := []string{"snapshot", "restore", file, "--name", string(n.id), "--data-dir", data,
 		"--initial-cluster", x.s.initialCluster(), "--initial-cluster-token", x.s.token, "--initial-advertise-peer-urls", x.s.peerURL(n.id)}
 	server := x.s.programs[0]

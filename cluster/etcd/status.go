@@ -32,16 +32,25 @@ func (s *system) status(ctx context.Context, id history.NodeID) (report history.
 		}
 		return report
 	}
+	_ = n.statuses.pass(ctx, func() error { return s.readStatus(ctx, id, &report) }) // after an error, the member isn't up
+	return report
+}
+
+// readStatus asks a member for its status, and adds the response to a report.
+func (s *system) readStatus(ctx context.Context, id history.NodeID, report *history.Status) error {
 	response, err := maintenance(s.probes[id].conn).Status(ctx, "")
-	if err != nil || s.expect(id).check(headerOf(response.Header)) != nil {
-		return report
+	if err != nil {
+		return err
+	}
+	if err := s.expect(id).check(headerOf(response.Header)); err != nil {
+		return err
 	}
 	report.Up = true
 	report.Member = response.Header.GetMemberId()
 	report.Leader = s.name(response.Leader)
 	report.Term, report.Index, report.Applied = response.RaftTerm, response.RaftIndex, response.RaftAppliedIndex
 	report.Revision, report.DBBytes, report.Errors = response.Header.GetRevision(), response.DbSize, response.Errors
-	return report
+	return nil
 }
 
 // name returns the node with the member ID, or "".

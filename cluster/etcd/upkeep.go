@@ -40,14 +40,18 @@ func (u upkeep) Remove(ctx context.Context, id history.NodeID) error {
 	u.s.sent.away(id, func(a *history.Away) { a.Leaves = u.s.spec.Since() })
 	remove := &pb.MemberRemoveRequest{ID: n.member.Load()}
 	err := u.ask(ctx, id, "remove", func(ctx context.Context, c pb.ClusterClient) error {
-		_, err := c.MemberRemove(ctx, remove)
-		return ignore(err, "member not found") // an earlier attempt removed it
+		return n.statuses.duringRemoval(ctx, func() error {
+			_, err := c.MemberRemove(ctx, remove)
+			return ignore(err, "member not found") // an earlier attempt removed it
+		})
 	})
-	if err == nil {
-		n.removed.Store(true)
-		u.s.sent.away(id, func(a *history.Away) { a.Left = u.s.spec.Since() })
+	if err != nil {
+		n.statuses.open() // it still counts as a member, so the checks need its status
+		return err
 	}
-	return err
+	n.removed.Store(true)
+	u.s.sent.away(id, func(a *history.Away) { a.Left = u.s.spec.Since() })
+	return nil
 }
 
 // Add implements cluster.Upkeep.
@@ -59,6 +63,7 @@ func (u upkeep) Add(ctx context.Context, id history.NodeID, learner bool) error 
 	if err := u.s.group.Kill(ctx, id); err != nil {
 		return err
 	}
+	n.statuses.open()
 	n.settle()
 	left := u.staying(id)
 	if len(left) == 1 && !u.s.programs[0].atLeast(3, 4, 5) {

@@ -1,13 +1,15 @@
 # yaml-language-server: $schema=./whitewater.schema.json
 version: 1
 doc: >-
-  Members are removed from the cluster while they serve requests, and are added again. A member that is asked for its status
+  Members are removed from the cluster while clients ask for their status, and are added again. A member that is asked
   just after its removal crashes (etcd issue 21966).
 target: { nodes: 3 }
 load:
-  workload: register
-  rate: 50/s
-  clients: 2n
+  workload: api
+  mix: { put: 5, maintain: 95 }
+  rate: 200/s
+  clients: 8n..4000
+  timeout: 1s
   duration: 60s
   warmup: 1s
 faults:
