@@ -28,7 +28,8 @@ const (
 // the members' data only if it is to be kept. If the reports of a new run cannot be written, its verdict is ENVIRONMENT,
 // unless it is a violation; a stored run keeps its verdict, and the summary's Unwritten says why its reports are the old ones.
 // A new run is judged by what a later check will find in its folder. A bare history has no folder: it is judged alone. The
-// options' Claims, Expect, Fidelity, Gauges, Environment, Internal and Report are set here, and Signal if it is 0.
+// options' Claims, Expect, Fidelity, Gauges, Environment, Internal and Report are set here, and Signal if it is 0. Only the options'
+// Accepts accepts findings: the scenario's Accepted files are not read here.
 func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, opts reports.Options) (*reports.Summary, error) {
 	return judge.Judge(ctx, r, s, keep, opts)
 }

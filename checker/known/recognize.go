@@ -42,11 +42,6 @@ func Recognize(h *history.History, f *verdict.Finding) (m Match) {
 	return m
 }
 
-// SetAside returns nil.
-//
-// Deprecated: The findings of all known bugs are violations. Use Recognize to name the bug.
-func SetAside(*history.History, *verdict.Finding) *Bug { return nil }
-
 // LeadsOn reports whether a finding of the bug can cause further ones of the same check.
 func (b *Bug) LeadsOn(f *verdict.Finding) bool { return b.Certain && !among(b.Harmless, f) }
 

@@ -25,8 +25,6 @@ type Symptom struct {
 	Rule         string   `json:"rule,omitempty"`         // that the store broke
 	Consequences []string `json:"consequences,omitempty"` // titles of the other anomalies
 	Log          []string `json:"log,omitempty"`          // the last lines of a member that crashed, or the goroutines of one that is stuck
-	// Deprecated: SetAside is only true in the hunts of earlier releases, because every known bug is a violation. Use Known.
-	SetAside bool `json:"set_aside,omitempty"`
 
 	// Needs are the kinds of faults and the unusual operations that may have caused it: "crash", "outlast".
 	Needs []string `json:"needs,omitempty"`
@@ -56,8 +54,6 @@ type Sighting struct {
 	Name, Why string // of its counterexample
 	// Fits are the known bugs that could have caused it in this run, whether or not the release has them.
 	Fits []*known.Bug
-	// Deprecated: SetAside is never true, because every known bug is a violation.
-	SetAside bool
 
 	anomaly checker.Anomaly
 	match   known.Match

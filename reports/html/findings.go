@@ -28,8 +28,6 @@ type Finding struct {
 	Consequences []string
 	Known        *verdict.KnownBug
 	Evidence     string // for Known
-	// Deprecated: SetAside isn't read, because every known bug is a violation.
-	SetAside bool
 
 	Steps []story.Step // that led to it; nil = its run wasn't simulated, or is gone
 	Cause *cause.Cause // nil = it hasn't been explained
