@@ -107,7 +107,7 @@ func (j *Judged) measureByBacklog(f Facts) {
 	served := j.Limit / figures.HeldShare * worst.Answered / worst.Due
 	j.restOn(bounds.Exactly(served))
 	if j.Holds(served) {
-		j.Why = "the store kept up with the planned rate"
+		j.Why = "the store served nearly all of the planned load" // its backlog may still have grown
 		return
 	}
 	j.Why = cmp.Or(j.Why, "the store did not keep up with the planned rate")

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 )
@@ -83,17 +82,21 @@ func (s *Summary) Moment(at time.Duration) string {
 	return claims.ShowDuration(s.Since(at))
 }
 
-// Describe names a fault, whom it hit and in which role: "kill n1 (leader)".
+// Describe names a fault, whom it hit and in which role: "kill n1 (leader)", or "kill n1 (leader) n2".
 func (s *Summary) Describe(f history.Fault) string {
 	if f.Does(history.Storms) {
 		return f.Name
 	}
-	text := strings.TrimSpace(f.Name + " " + spelling.Join(sortedNodes(f.Nodes), " "))
+	words := []string{f.Name}
+	for _, node := range sortedNodes(f.Nodes) {
+		words = append(words, string(node))
+		if node == f.LeaderBefore {
+			words = append(words, "(leader)")
+		}
+	}
+	text := strings.Join(words, " ")
 	if f.Shape != "" {
 		text += ", " + f.Shape
-	}
-	if f.LeaderBefore != "" && slices.Contains(f.Nodes, f.LeaderBefore) {
-		text += " (leader)"
 	}
 	return text
 }
@@ -145,7 +148,7 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 		}
 		r := t.resumption(i, end)
 		fault := Fault{
-			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.Span, Back: t.comebacks[i].back(f.Start),
+			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.Span, Back: t.comebacks[i].back(f.Start, t.outages),
 			LeaderGap: longestBetween(leaderless, f.Start, until), Unverified: imported,
 		}
 		fault.Sent, fault.Errors = t.outcomes.between(fault.Begin(), fault.Over())

@@ -260,15 +260,24 @@ func (c *comeback) search(until int) bool {
 	return c.found
 }
 
-// back is the time from a fault's start until the rate was back for good; 0 if it never fell.
-func (c *comeback) back(start time.Duration) time.Duration {
+// back is the time from a fault's start until the rate was back for good; 0 if it never fell. A window can have enough answers although
+// it begins in an outage, so the rate is back no earlier than the end of that outage.
+func (c *comeback) back(start time.Duration, outages []history.Outage) time.Duration {
 	switch {
 	case !c.found:
 		return Never
 	case c.low == 0:
 		return 0
 	}
-	return c.begin - start + time.Duration(c.low)*tenth
+	at := c.begin + time.Duration(c.low)*tenth
+	windowEnd := at + time.Second
+	for _, o := range outages {
+		// An outage that outlasts the window only affects writes, and hasn't kept the rate down.
+		if o.From <= at && at < o.To && o.To <= windowEnd {
+			at = o.To
+		}
+	}
+	return at - start
 }
 
 // rateBefore is the rate of answers in the last of the quiet seconds before a fault, five at most; in all of them, where

@@ -30,8 +30,16 @@ func TestLateComeback(t *testing.T) {
 		if err := tally.Read(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if f := tally.Summarise(nil, Options{}).Faults[0]; f.Back != 39900*time.Millisecond || f.FirstOK != 40001*time.Millisecond {
+		if f := tally.Summarise(nil, Options{}).Faults[0]; f.Back != 40001*time.Millisecond || f.FirstOK != 40001*time.Millisecond {
 			t.Errorf("back after %v, first write after %v", f.Back, f.FirstOK)
+		}
+	}
+}
+
+func TestDescribeNamesTheLeaderAmongSeveralTargets(t *testing.T) {
+	for leader, want := range map[history.NodeID]string{"n1": "kill n1 (leader) n2", "n3": "kill n1 n2", "": "kill n1 n2"} {
+		if got := new(Summary).Describe(history.Fault{Name: "kill", Nodes: []history.NodeID{"n2", "n1"}, LeaderBefore: leader}); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -27,3 +27,14 @@ func TestProgressShowsTheMajoritysLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestProgressShowsAllActiveFaults(t *testing.T) {
+	v := newProgressView(plans.Plan{}, silence(t), &checker.Certified{})
+	for id, name := range []string{"pause", "delay", "kill"} {
+		v.fault(history.Fault{ID: id, Name: name, Nodes: []history.NodeID{"n1"}, Target: "one"}, 0)
+	}
+	v.fault(history.Fault{ID: 1, Name: "delay", End: time.Second}, 0)
+	if want := "pause n1 (one), kill n1 (one)"; v.snap.Fault != want {
+		t.Errorf("got %q, want %q", v.snap.Fault, want)
+	}
+}

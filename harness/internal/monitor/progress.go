@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -126,10 +127,11 @@ func (v *progressView) fault(f history.Fault, loadStart time.Duration) {
 		v.faults[f.ID] = fmt.Sprintf("%s (%s)", name, f.Target)
 		v.progress.Event(f.Start-loadStart, "fault "+v.faults[f.ID])
 	}
-	v.snap.Fault = ""
-	for _, active := range v.faults {
-		v.snap.Fault = active
+	var active []string
+	for _, id := range slices.Sorted(maps.Keys(v.faults)) {
+		active = append(active, v.faults[id])
 	}
+	v.snap.Fault = strings.Join(active, ", ")
 }
 
 // members puts together what the members said last. The leader is the member with the newest claim, or else whom the highest term's members name.
