@@ -120,8 +120,8 @@ func (a *app) foreign(args []string, flags *foreignFlags) (*history.Stream, erro
 	file := &watchedReader{Reader: f}
 	in := bufio.NewReaderSize(file, 64<<10)
 	start, _ := in.Peek(in.Size())
-	if ours := isOurs(start) || file.damaged(); ours && strings.HasSuffix(name, ".gz") {
-		return unzipped(name)
+	if ours := isOurs(start) || file.damaged(); ours && needsDecoding(name, start) {
+		return decoded(name)
 	} else if ours {
 		return nil, nil // package store reads it, or reports the damage
 	}
@@ -211,30 +211,57 @@ func isOurs(start []byte) bool {
 	return err == nil && (isJournal(text) || textStart.Match(text))
 }
 
-// unzipped is a history of Whitewater's that was packed with gzip.
-func unzipped(name string) (*history.Stream, error) {
+// needsDecoding reports whether a history of Whitewater's has a form that package store doesn't read: any with gzip, text with zstd, or
+// JSON lines that an editor has saved in another encoding. start is the beginning of the unpacked file.
+func needsDecoding(name string, start []byte) bool {
+	text, err := history.PlainText(start[:len(start)&^1])
+	switch {
+	case strings.HasSuffix(name, ".gz"):
+		return true
+	case err != nil:
+		return false
+	case isJournal(text):
+		return !isPlain(start)
+	}
+	return strings.HasSuffix(name, ".zst") && textStart.Match(text)
+}
+
+// isPlain reports whether the beginning of a file needs no conversion by history.PlainText.
+func isPlain(start []byte) bool {
+	text, err := history.PlainText(start[:len(start)&^1])
+	return err == nil && bytes.HasPrefix(start, text)
+}
+
+// decoded reads a history for which needsDecoding is true into memory.
+func decoded(name string) (*history.Stream, error) {
 	f, err := store.Unpacked(name)
 	if err != nil {
 		return nil, environment(err)
 	}
 	defer f.Close()
-	in := bufio.NewReader(f)
-	var h *history.History
-	if start, _ := in.Peek(in.Size()); bytes.HasPrefix(history.AfterComments(start), []byte("{")) { // an error comes again with the first line
-		h, err = history.ReadJSONL(in)
-	} else {
-		var text []byte
-		if text, err = io.ReadAll(in); err == nil {
-			text, err = history.PlainText(text)
-		}
-		if err == nil {
-			h, err = history.ParseHistory(string(text))
-		}
-	}
+	h, err := readOurs(bufio.NewReader(f))
 	if err != nil {
 		return nil, usagef("read %s: %w", name, err)
 	}
 	return h.Stream(), nil
+}
+
+// readOurs reads JSON lines or text, in any encoding.
+func readOurs(in *bufio.Reader) (*history.History, error) {
+	if start, _ := in.Peek(in.Size()); isPlain(start) && isJournal(start) { // an error comes again with the first line
+		return history.ReadJSONL(in)
+	}
+	text, err := io.ReadAll(in)
+	if err == nil {
+		text, err = history.PlainText(text)
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case bytes.HasPrefix(history.AfterComments(text), []byte("{")):
+		return history.ReadJSONL(bytes.NewReader(text))
+	}
+	return history.ParseHistory(string(text))
 }
 
 // foreignChecks are the checks of a history that another tool recorded. Whether enough happened is that tool's business;

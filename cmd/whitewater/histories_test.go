@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -73,16 +74,25 @@ func TestHistoriesAsSaved(t *testing.T) {
 		}
 		return b
 	}
-	for name, text := range map[string]string{"history.txt": stale, "ours.txt": ours} {
+	const journal = `{"type":"meta","meta":{"seed":0}}
+{"type":"ok","index":0,"process":0,"node":"n1","f":"write","key":"x","value":"3","call":1,"time":2}
+{"type":"ok","index":1,"process":1,"node":"n1","f":"read","key":"x","value":null,"call":3,"time":4}
+`
+	// A zstd frame with one uncompressed block of at most 255 bytes is enough for the short texts.
+	framed := func(text string) []byte {
+		const magic, singleSegment, lastRawBlock = "\x28\xb5\x2f\xfd", 0x20, 1
+		header := binary.LittleEndian.AppendUint32(nil, uint32(len(text))<<3|lastRawBlock)[:3]
+		return slices.Concat([]byte(magic), []byte{singleSegment, byte(len(text))}, header, []byte(text))
+	}
+	for name, text := range map[string]string{"history.txt": stale, "ours.txt": ours, "ours.jsonl": journal} {
 		for form, data := range map[string][]byte{
 			"plain": []byte(text), "mark": []byte("\ufeff" + text), "windows": []byte(strings.ReplaceAll(text, "\n", "\r\n")),
 			"old-mac": []byte(strings.ReplaceAll(text, "\n", "\r")), "utf16": wide(binary.LittleEndian, "\ufeff"+text),
 			"utf16-big": wide(binary.BigEndian, "\ufeff"+text), "utf16-bare": wide(binary.LittleEndian, text), "gzip": packed(text),
+			"marked-gzip": packed("\ufeff" + text), "zstd": framed(text),
 		} {
-			if form == "gzip" {
-				name += ".gz"
-			}
-			file := filepath.Join(t.TempDir(), name)
+			suffix := map[string]string{"gzip": ".gz", "marked-gzip": ".gz", "zstd": ".zst"}[form]
+			file := filepath.Join(t.TempDir(), name+suffix)
 			if err := os.WriteFile(file, data, 0o644); err != nil {
 				t.Fatal(err)
 			}
