@@ -95,7 +95,7 @@ var BenchFlags = []Flag{
 	{Name: "txn-ops", Path: "load.txn-ops", needs: workloadSetting},
 	{Name: "txn-wr-percent", Path: "load.txn-wr-percent", needs: workloadSetting},
 	{Name: "first-page", Path: "load.first-page", needs: both(workloadSetting, ownKeys)},
-	{Name: "streams", Path: "load.streams", needs: workloadSetting},
+	{Name: "streams", Path: "load.streams", needs: both(workloadSetting, watching)},
 	{Name: "events", Path: "load.events", needs: workloadSetting},
 	{Name: "target-leader", Path: "load.target-leader"},
 	{Name: "prefix", Path: "load.keys.prefix"},

@@ -50,6 +50,10 @@ func notReplaced(s *scenarios.Scenario, path string) string {
 	return when(replaced, "the server's flag %s of --node-arg or target.args replaces it", name)
 }
 
+func watching(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.Watchers == scenarios.NoWatchers, "there are no watchers")
+}
+
 func changingReleases(s *scenarios.Scenario, _ string) string {
 	return when(!usesLever(s, nemesis.Releases), "it needs the upgrade or downgrade fault")
 }
