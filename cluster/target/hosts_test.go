@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -114,5 +115,28 @@ func TestHostsWithoutSite(t *testing.T) {
 	_, err := store().Driver("").Launch(t.Context(), cluster.Spec{Dir: t.TempDir(), Hosts: []cluster.Host{{Address: "127.0.0.1"}}})
 	if err == nil || !strings.Contains(err.Error(), "sites.Driver") {
 		t.Errorf("launched: %v", err)
+	}
+}
+
+// The script outlives its server, so only the agent on the host can see the crash.
+func TestACrashBehindAScriptOnAHost(t *testing.T) {
+	tier.Slow(t, "it copies the test's program to a host")
+	host, s, trigger := hoststest.Serve(t), store(), filepath.Join(t.TempDir(), "crash")
+	script := `SHUTDOWN=SEGV "$@" & until [ -e "$0" ]; do sleep 0.01; done; kill $!; wait; echo reaped; sleep 600`
+	s.Command = append([]string{"sh", "-c", script, trigger}, s.Command...)
+	c, _ := launch(t, s, cluster.Spec{Nodes: 2, Hosts: []cluster.Host{host}, Site: hosts.OpenSite})
+	c.Status(t.Context(), "n1")
+	_, err := c.Collect(t.Context()) // the agent has found the server by then
+	if err := errors.Join(err, os.WriteFile(trigger, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	for !slices.Contains(c.Logs.Tail("n1", 3), "reaped") {
+		time.Sleep(10 * time.Millisecond)
+	}
+	if e, err := c.Collect(t.Context()); err != nil || len(e[0].Exits) != 1 {
+		t.Errorf("got %+v: %v", e, err)
+	}
+	if err := c.Close(); err != nil {
+		t.Error(err)
 	}
 }
