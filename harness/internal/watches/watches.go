@@ -59,20 +59,24 @@ func (s *Set) Observe(ctx context.Context) {
 		}
 		if s.Plan.Observe {
 			w := everything(node, "observer")
-			w.Progress = !misordersProgress(s.Cluster)
+			w.Progress = !known.MisordersProgress(release(s.Cluster)) // only a workload may provoke a known bug
 			s.Background.Go(func() { s.follow(ctx, w, &lag{}) })
 		}
 	}
 }
 
-// misordersProgress reports whether progress requests provoke a known bug of a cluster's release. Only a workload may then send them.
-func misordersProgress(c *cluster.Cluster) bool {
-	m := history.Meta{Target: c.Driver, Version: c.Version}
+// release describes a cluster well enough to look up its known bugs.
+func release(c *cluster.Cluster) *history.Meta {
+	m := &history.Meta{Target: c.Driver, Version: c.Version}
 	if c.API != nil {
 		m.Etcd = c.API.Etcd
 	}
-	return known.MisordersProgress(&m)
+	return m
 }
+
+// losesPrevious reports whether a watch that is opened under load can get its first events without their previous key-values, which is a
+// known bug of every etcd release. Our own watches then only ask for them before and after the load.
+func losesPrevious(c *cluster.Cluster) bool { return len(known.Of(release(c))) > 0 }
 
 // compacts reports whether the load or the faults compact the store.
 func compacts(p *plans.Plan) bool {
@@ -109,6 +113,9 @@ func (s *Set) follow(ctx context.Context, w history.Watch, behind *lag) {
 		})
 		s.lags.set(behind, false, next)
 		w.Start, w.Resumes = next, id
+		if w.Purpose == "observer" && losesPrevious(s.Cluster) {
+			w.PrevKV = false
+		}
 		if answered || w.Purpose != "load" {
 			s.rest(ctx, resumeAfter)
 		} else {
@@ -161,6 +168,7 @@ func (s *Set) stream(ctx context.Context, w history.Watch, seen func(int64)) (ne
 func (s *Set) glimpse(ctx context.Context, node history.NodeID) {
 	for ctx.Err() == nil {
 		w := everything(node, "glimpse")
+		w.PrevKV = !losesPrevious(s.Cluster)
 		for range 2 {
 			looking, done := context.WithTimeout(ctx, glimpseWait)
 			w.Start, w.Resumes = s.stream(looking, w, func(seen int64) {

@@ -129,3 +129,28 @@ func TestWatchesLetAMemberDrain(t *testing.T) {
 		}
 	})
 }
+
+// Only the watches that we add ourselves stop asking etcd for previous key-values when they resume.
+func TestResumedObserverAvoidsAKnownBug(t *testing.T) {
+	for _, c := range []struct {
+		etcd, purpose string
+		want          bool
+	}{{"3.7.4", "observer", false}, {"3.7.4", "load", true}, {"", "observer", true}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := New(&live.Run{Rec: history.NewRecorder(history.Meta{}), Cluster: &cluster.Cluster{Driver: "mine", API: &cluster.API{Etcd: c.etcd}}})
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			var asked []bool
+			s.Cluster.Watch = func(_ context.Context, w history.Watch, _ func(history.WatchResponse)) error {
+				if asked = append(asked, w.PrevKV); len(asked) == 2 {
+					cancel()
+				}
+				return errors.New("connection reset")
+			}
+			s.follow(ctx, everything("n1", c.purpose), &lag{})
+			if !asked[0] || asked[1] != c.want {
+				t.Errorf("%+v: asked for previous key-values: %v", c, asked)
+			}
+		})
+	}
+}
