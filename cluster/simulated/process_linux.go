@@ -220,7 +220,7 @@ func (p *Process) serveProcess(f wire.Frame, data []byte) {
 		p.conductor.refused = cmp.Or(p.conductor.refused, &Unsimulated{Process: p.name, Call: string(data)})
 	case wire.Refused:
 		p.conductor.refusals.Note(int(p.shownPID), string(data), time.Now())
-	case wire.Signal:
+	case wire.ServerEnded:
 		p.serverEnded(syscall.WaitStatus(f.A), data)
 	case wire.Inventory:
 		if f.ID == p.listing {
@@ -235,8 +235,7 @@ func (p *Process) serveProcess(f wire.Frame, data []byte) {
 	}
 }
 
-// serverEnded takes a tracer's news that a process behind the command has ended, after it had listened on some ports. The tracer sends that
-// as a wire.Signal, with the wait status in A, and two bytes of data for each port.
+// serverEnded takes a tracer's news that a process behind the command has ended, after it had listened on some ports.
 func (p *Process) serverEnded(status syscall.WaitStatus, ports []byte) {
 	isServer := false
 	for port := range slices.Chunk(ports, 2) {

@@ -63,7 +63,7 @@ func (k *kernel) reportServer(status unix.WaitStatus, ports []int) {
 	for _, port := range ports {
 		data = binary.BigEndian.AppendUint16(data, uint16(port))
 	}
-	k.conductor.send(wire.Frame{Kind: wire.Signal, A: int64(status)}, data)
+	k.conductor.send(wire.Frame{Kind: wire.ServerEnded, A: int64(status)}, data)
 }
 
 // listeningPorts returns the ports of the process's TCP listeners, in any order.
