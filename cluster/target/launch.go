@@ -140,7 +140,7 @@ func (r *system) start(ctx context.Context, all []*members.Member) error {
 			return members.Environment("copy the target file", err)
 		}
 	}
-	if err := r.letUsersPass(all); err != nil {
+	if err := r.letUsersPass(); err != nil {
 		return members.Environment("let the members' user reach their directories", err)
 	}
 	r.resumed = slices.ContainsFunc(all, func(m *members.Member) bool { return hasData(m.Dir) })

@@ -8,8 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/whitewater-kv/whitewater/cluster/members"
 )
 
 // userSwitch matches the programs with which a command line or a script starts a server as another user, or gives it its files.
@@ -42,8 +40,8 @@ func scriptAt(path string) []byte {
 }
 
 // letUsersPass lets members that run as another user reach their directories through the run's private one, until restoreMode. The run's
-// other files, and the members' logs, are made private one by one.
-func (r *system) letUsersPass(all []*members.Member) error {
+// other files are made private one by one, as the members' logs always are.
+func (r *system) letUsersPass() error {
 	info, err := os.Stat(r.spec.Dir)
 	if err != nil || info.Mode().Perm()&0o001 != 0 || !r.switchesUser() {
 		return err
@@ -52,12 +50,6 @@ func (r *system) letUsersPass(all []*members.Member) error {
 	for _, entry := range entries {
 		if path := filepath.Join(r.spec.Dir, entry.Name()); entry.Type().IsRegular() {
 			err = errors.Join(err, os.Chmod(path, 0o600))
-		}
-	}
-	for _, m := range all {
-		log, unopened := os.OpenFile(filepath.Join(m.Dir, m.Log), os.O_CREATE|os.O_WRONLY, 0o600)
-		if err = errors.Join(err, unopened); unopened == nil {
-			err = errors.Join(err, log.Close())
 		}
 	}
 	if err != nil {

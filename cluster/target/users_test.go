@@ -24,7 +24,7 @@ func TestOnlyACommandThatSwitchesUsersOpensTheRun(t *testing.T) {
 				t.Errorf("%s: the run has the mode %v, want %v: %v", script, info.Mode().Perm(), want, err)
 			}
 		}
-		expect(r.letUsersPass(nil), during)
+		expect(r.letUsersPass(), during)
 		expect(r.restoreMode(), 0o700)
 	}
 }

@@ -131,7 +131,7 @@ func Start(c Command) (*Process, error) {
 }
 
 func (c Command) prepare() (*exec.Cmd, *os.File, error) {
-	log, err := os.OpenFile(c.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	log, err := os.OpenFile(c.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -35,7 +35,7 @@ type spool struct {
 // create returns a new file for the process. A child of an earlier process may still have the old one open.
 func (s *spool) create() (*os.File, error) {
 	s.remove()
-	return os.OpenFile(s.path, os.O_CREATE|os.O_TRUNC|os.O_APPEND|os.O_WRONLY, 0o644)
+	return os.OpenFile(s.path, os.O_CREATE|os.O_TRUNC|os.O_APPEND|os.O_WRONLY, 0o600)
 }
 
 func (s *spool) remove() { _ = os.Remove(s.path) } // a leftover only takes space
