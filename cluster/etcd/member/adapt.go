@@ -39,11 +39,6 @@ const leaseSeconds = 365 * 24 * 60 * 60
 // Root is the user that exists whenever authentication is enabled.
 const Root = "root"
 
-// RootPassword was the password of all copies.
-//
-// Deprecated: Use CopyPassword.
-const RootPassword = "root"
-
 // CopyPassword returns root's password in the copies that this process makes. It is random, so that no other user can log in to them.
 var CopyPassword = sync.OnceValue(rand.Text)
 
