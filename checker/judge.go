@@ -287,6 +287,9 @@ func judgeOnce(ctx context.Context, c Checker, h *history.History, lim Limits) (
 		if res.Bug != "" {
 			res.Verdict = Unknown
 		}
+		if res.Verdict == Fail && ctx.Err() != nil {
+			res.Undecided = verdict.Stopped(ctx)
+		}
 		res.Details = verdict.Clip(res.Details)
 		full = res.Verdict != Fail && errors.Is(context.Cause(ctx), verdict.ErrMemory)
 	}()

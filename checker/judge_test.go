@@ -63,6 +63,19 @@ func TestLimits(t *testing.T) {
 	}
 }
 
+// A check that a limit has ended must not pass if the user accepts the violations that it had found by then.
+func TestViolationRemembersLimit(t *testing.T) {
+	lim := small
+	lim.Timeout = time.Millisecond
+	res := judge(t.Context(), checker(func(ctx context.Context, _ *history.History, _ Limits) Result {
+		<-ctx.Done()
+		return Result{Verdict: Fail}
+	}), &history.History{}, lim)
+	if res.Verdict != Fail || res.Undecided != "the time limit of 1ms was reached" {
+		t.Errorf("got %+v", res)
+	}
+}
+
 // Checks that fit into memory one after another, but not side by side, pass: the one that reached the limit runs again alone.
 // What earlier checks left behind doesn't count against it either.
 func TestMemoryIsNotShared(t *testing.T) {

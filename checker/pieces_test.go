@@ -119,7 +119,7 @@ func kindsOf(r Result) (kinds []string) {
 }
 
 // What a check finds while it lacks a revision may be wrong, and may not be all. etcd 3.5.7 has two bugs that show this: a progress
-// notification overtakes events, which is set aside, and a watch goes back after a snapshot, which is a violation.
+// notification overtakes events, and a watch goes back after a snapshot.
 func TestAWatchThatIsFarBehind(t *testing.T) {
 	for name, c := range map[string]struct {
 		first int // the revision with which the watch goes on

@@ -72,6 +72,8 @@ func Follow(ctx context.Context, s *history.Stream, starts []func(*Window) Follo
 			took := results[i].Took + better[n].Took
 			if results[i].Verdict != verdict.Fail || better[n].Verdict != verdict.Unknown {
 				results[i] = better[n]
+			} else {
+				results[i].Undecided = better[n].Why
 			}
 			results[i].Took = took
 		}
@@ -226,6 +228,8 @@ func (c *following) conclude(ctx context.Context, w *Window) (res verdict.Result
 		res.Verdict = verdict.Unknown
 	case c.stopped != "" && res.Verdict != verdict.Fail:
 		res = verdict.Result{Why: c.stopped}
+	case c.stopped != "":
+		res.Undecided = c.stopped
 	}
 	res.Took, res.Details = res.Took+c.took, verdict.Clip(res.Details)
 	return res

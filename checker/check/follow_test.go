@@ -57,5 +57,8 @@ func TestWhichPassDecides(t *testing.T) {
 		if got := results[0]; got.Verdict != c.want || got.Why != c.from {
 			t.Errorf("%v and then %v gave %v from the %s, want %v from the %s", c.without, c.with, got.Verdict, got.Why, c.want, c.from)
 		}
+		if got := results[0].Undecided; (got != "") != (c.from == "first pass") {
+			t.Errorf("%v and then %v: Undecided is %q", c.without, c.with, got)
+		}
 	}
 }

@@ -186,6 +186,10 @@ func (l *linear) result() verdict.Result {
 		res.Verdict, res.Bug, res.Why = verdict.Unknown, l.bugs[0], "the checker's own result failed verification"
 	case len(l.refuted) > 0:
 		res.Verdict, res.Why = verdict.Fail, verdict.FirstOf(l.refuted[0].Why, len(l.refuted))
+		res.Undecided = l.excused.Why
+		if len(l.undecided) > 0 && !l.certified {
+			res.Undecided = "undecided: " + verdict.FirstOf(l.undecided[0], len(l.undecided))
+		}
 	case l.excused.Doubt != "":
 		res.Verdict, res.Doubt, res.Why = verdict.Unknown, l.excused.Doubt, l.excused.Why
 	case l.certified:

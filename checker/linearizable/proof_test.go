@@ -38,6 +38,10 @@ func TestViolationOutlivesLimit(t *testing.T) {
 	if res.Verdict != verdict.Fail {
 		t.Fatalf("%v: %s", res.Verdict, res.Why)
 	}
+	l.undecided = []string{"key y is too hard"}
+	if got := l.result().Undecided; !strings.Contains(got, "key y") {
+		t.Errorf("accepting the violation would hide an undecided key: got %q", got)
+	}
 	c := res.Counterexample[0]
 	if len(c.Ops) != shownOps || c.Ops[shownOps-1].Request.Kind != history.CAS {
 		t.Errorf("%d operations are shown, up to %s", len(c.Ops), c.Ops[len(c.Ops)-1].String())
