@@ -32,7 +32,7 @@ func rehearse(t *testing.T, s *scenarios.Scenario, bug string) *history.History 
 		}
 		defer c.Close()
 		rec.UpdateMeta(func(m *history.Meta) {
-			m.Target, m.Nodes, m.ElectionTimeout = memkv.Driver.Name, c.Nodes, c.ElectionTimeout // etcd's known bugs aren't set aside
+			m.Target, m.Nodes, m.ElectionTimeout = memkv.Driver.Name, c.Nodes, c.ElectionTimeout // so that etcd's excuses and known bugs don't apply
 		})
 		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
 			t.Fatal(err)

@@ -18,10 +18,10 @@ func (s *Summary) tell(h *history.History, opts Options) {
 		sources = opts.Sources()
 	}
 	run, main := story.NewRun(h, sources), s.cause()
-	if opts.Cause != nil { // the experiments may be about a second symptom, or about a known bug that was set aside
+	if opts.Cause != nil { // the experiments may be about a second symptom
 		explained := slices.IndexFunc(s.Symptoms, func(y symptom.Symptom) bool { return y.Title == opts.Cause.Symptom })
-		if explained >= 0 || main == nil {
-			main = &s.Symptoms[max(0, explained)]
+		if explained >= 0 {
+			main = &s.Symptoms[explained]
 		}
 	}
 	for i := range s.Symptoms {
@@ -48,7 +48,7 @@ func (s *Summary) symptomOf(h *history.History, found *symptom.Symptom, main boo
 	c := Counterexample{Anomaly: anomalyOf(lead.Check, lead.Kind)}
 	if i >= 0 {
 		c = s.Counterexamples[i]
-	} else { // a known bug that was set aside has no counterexample
+	} else { // a check can fail without a counterexample
 		c.Finding = lead.Finding
 		for _, op := range h.Ops {
 			if slices.Contains(lead.Ops, op.ID) {
