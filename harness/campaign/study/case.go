@@ -113,6 +113,7 @@ func (c *Case) RegressionTest(simulated bool) (*scenarios.Scenario, error) {
 	for i := range c.OtherSymptoms {
 		symptoms = append(symptoms, regression.NamesOf(&c.OtherSymptoms[i])...)
 	}
+	s.Accepted = nil // a finding's file can't have any
 	s.Finding = scenarios.Finding{
 		Title: c.Title, Symptoms: slices.Compact(slices.Sorted(slices.Values(symptoms))),
 		Failures: c.Shown, Runs: c.Seeds, Simulated: simulated, Build: regression.BuildOf(c.Build, s),
