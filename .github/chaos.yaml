@@ -6,6 +6,6 @@ seeds: 2
 include:
   - { scenario: serializable-stale }
   - { scenario: single-node }
-  - { scenario: power-chaos } # left out where members can't have disks of their own
+  - { scenario: power-chaos } # the matrix is UNKNOWN where members can't have disks of their own
   - { scenario: disk-chaos }
 budget: 45m

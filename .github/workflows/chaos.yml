@@ -25,10 +25,11 @@ jobs:
         with:
           go-version-file: go.mod
       - run: go build -o whitewater ./cmd/whitewater
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # the members' disks need user namespaces
       - run: ./whitewater doctor
       - run: >-
           ./whitewater matrix run "$MATRIX" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
-          --budget 45m --junit junit.xml
+          --budget 45m --accepted known --junit junit.xml
         env:
           MATRIX: ${{ inputs.matrix || '.github/chaos.yaml' }}
       - if: always()

@@ -128,11 +128,16 @@ func matrixRun(a *app) *cobra.Command {
 	shard := cmd.Flags().String("shard", "", "run only one shard of the cells: 2/6 = the second of six")
 	budget := durationFlag(cmd, "budget", 0, "time after which no new cell starts; default: the file's budget")
 	interleave := cmd.Flags().Bool("interleave", false, "alternate between the cells (A B A B, not A A B B), so that a slow machine affects all equally")
+	accepted := cmd.Flags().StringArray("accepted", nil, runner.FlagOf("accepted").Doc)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := r.out.check(); err != nil {
 			return err
 		}
-		m, checked, err := r.cells(cmd.Context(), runner.Request{NoClaims: *r.noClaims}, args, axes, *shard)
+		like := runner.Request{NoClaims: *r.noClaims}
+		for _, file := range *accepted {
+			like.Changes = append(like.Changes, runner.Change{Path: "accepted", Value: file, Name: "--accepted"})
+		}
+		m, checked, err := r.cells(cmd.Context(), like, args, axes, *shard)
 		if err != nil {
 			return err
 		}

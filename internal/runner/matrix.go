@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
@@ -30,7 +31,7 @@ func (r *Runner) Cells(ctx context.Context, m *scenarios.Matrix, like Request) (
 			return nil, err
 		}
 		req := like
-		req.Name, req.Adapt = cell.File, set
+		req.Name, req.Adapt, req.Changes = cell.File, set, slices.Clone(like.Changes)
 		set(own)
 		keepsTarget := req.ownFile() && r.suitsStore(own) // a file that was written for the stores of an axis keeps its settings for them
 		for path, value := range cell.Settings {
