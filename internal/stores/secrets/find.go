@@ -26,9 +26,15 @@ var (
 	scheme = regexp.MustCompile(`(?i)^(bearer|basic|token) +`)
 	// publicName matches settings that are only called tokens.
 	publicName = regexp.MustCompile(`(?i)(cluster|initial).token$`)
-	// publicValue matches placeholders, variables, paths, flags, URLs, short numbers, and the words of switches.
-	publicValue = regexp.MustCompile(`(?i)\{[a-z][\w.-]*\}|^(\$[({a-z_]|\.*/[\w./-]*$|--|\w+://)|^(\d{1,9}|true|false|yes|no|none|simple|jwt.*|(en|dis)abled|whitewater)$`)
-	notInName   = regexp.MustCompile(`\W+`)
+	// publicValue matches placeholders, flags, URLs, and the words of switches.
+	publicValue = regexp.MustCompile(`(?i)\{[a-z][\w.-]*\}|^(--|\w+://)|^(true|false|yes|no|none|simple|jwt.*|(en|dis)abled|whitewater)$`)
+	// shellVariable matches what a shell would expand.
+	shellVariable = regexp.MustCompile(`^\$([({]|[A-Z_][A-Z0-9_]*$)`)
+	// filePath matches the path of a file that has the secret. Keys in base64 can begin with a slash, too, but have capitals all over.
+	filePath = regexp.MustCompile(`^\.*/[a-z0-9_.-]+(/[\w.-]*)*$`)
+	// count matches a short number. That is a setting, unless its name is that of a password.
+	count, passwordName = regexp.MustCompile(`^\d{1,9}$`), regexp.MustCompile(`(?i)pass|pwd|auth|secret`)
+	notInName           = regexp.MustCompile(`\W+`)
 )
 
 // maxInheritedBytes limits the variables that are redacted, because long patterns are slow. It is enough for a private key.
@@ -67,7 +73,9 @@ func (all Values) FindIn(text string) {
 
 func (all Values) addUnlessPublic(name, value string) {
 	value = scheme.ReplaceAllString(value, "")
-	if !publicName.MatchString(name) && !publicValue.MatchString(value) {
+	isReference := shellVariable.MatchString(value) || filePath.MatchString(value)
+	isCount := count.MatchString(value) && (len(value) < minBytes || !passwordName.MatchString(name))
+	if !publicName.MatchString(name) && !publicValue.MatchString(value) && !isReference && !isCount {
 		all.Add(strings.ToUpper(notInName.ReplaceAllString(strings.TrimLeft(name, "-"), "_")), value)
 	}
 }

@@ -57,3 +57,23 @@ func TestInheritedSecrets(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestSecretsThatResembleOtherValues(t *testing.T) {
+	for _, test := range []struct {
+		name, value string
+		secret      bool
+	}{
+		{"DB_PASSWORD", "19840229", true},
+		{"DB_PASSWORD", "$ecret-word", true},
+		{"AWS_SECRET_ACCESS_KEY", "/K7MDENG/bPxRfiCYwJalrXUtnFEMI", true},
+		{"DB_PASSWORD", "$DB_PASSWORD", false},
+		{"DB_PASSWORD", "/run/secrets/DB", false},
+		{"MAX_TOKEN", "1000000", false},
+		{"REQUIRE_PASSWORD", "1", false},
+	} {
+		found := secrets.Values{}
+		if found.FindNamed(test.name, test.value); (len(found) > 0) != test.secret {
+			t.Errorf("%+v: found %v", test, found)
+		}
+	}
+}
