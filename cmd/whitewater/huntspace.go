@@ -85,6 +85,6 @@ func (s *searching) options() huntspace.Options {
 	return huntspace.Options{
 		Corpus: *s.corpus, DefaultSettings: s.settings.String() == "default",
 		Net: flags.Changed("net"), Nodes: flags.Changed("nodes"), Workloads: flags.Changed("workload"),
-		Faults: flags.Changed("nemesis") && !everyFault,
+		Faults: flags.Changed("nemesis") && !everyFault, NamesPrograms: flags.Changed("programs"),
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -35,4 +36,16 @@ func spareData(space *hunt.Space, o Options) (gaps capability.Gaps) {
 		space.Workloads[i].Params.Mix = mix
 	}
 	return gaps
+}
+
+// withoutRawCalls leaves test programs out of a real-time hunt in a gRPC store, unless the user has chosen them. They call any method, with
+// keys that have no prefix, and nothing tells whether the store has data.
+func (c *candidates) withoutRawCalls(space *hunt.Space) capability.Gaps {
+	isGRPC := c.store != nil && c.store.Described != nil && c.store.Described.Is(described.GRPC)
+	if !isGRPC || c.simulated || c.options.NamesPrograms || space.Programs == "" {
+		return nil
+	}
+	space.Programs = ""
+	lack := capability.Lack{Reason: "their gRPC calls could change data that the store has", Remedy: "choose them with --programs also"}
+	return capability.Gaps{{Role: capability.Option, Subject: "test programs", Demand: capability.Optional, Provider: capability.Store, Lack: lack}}
 }

@@ -4,9 +4,11 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -24,6 +26,23 @@ func TestAHuntSparesDataUnlessTheUserHasChosen(t *testing.T) {
 			if leftOut := len(gaps.About(capability.Fault, fault)) > 0; leftOut != (affectsAll && !chosen) {
 				t.Errorf("chosen is %t, but that %s is left out is %t", chosen, fault, leftOut)
 			}
+		}
+	}
+}
+
+func TestRawCallsInRealTimeMustBeChosen(t *testing.T) {
+	store := &target.Store{Described: &described.API{Protocol: described.GRPC}}
+	for name, test := range map[string]struct {
+		candidates
+		want string
+	}{
+		"default":   {candidates{store: store}, ""},
+		"chosen":    {candidates{store: store, options: Options{NamesPrograms: true}}, hunt.AlsoPrograms},
+		"simulated": {candidates{store: store, simulated: true}, hunt.AlsoPrograms},
+	} {
+		space := &hunt.Space{Programs: hunt.AlsoPrograms}
+		if gaps := test.withoutRawCalls(space); space.Programs != test.want || (len(gaps) > 0) != (test.want == "") {
+			t.Errorf("%s: got the programs %q, and the gaps %v", name, space.Programs, gaps)
 		}
 	}
 }

@@ -28,6 +28,7 @@ type Options struct {
 	Corpus          string // "" = one for the store, beside the runs
 	DefaultSettings bool
 	Programs        string // as in hunt.Space
+	NamesPrograms   bool   // the user has chosen that
 	// These say that the hunt keeps to the base scenario's networks, number of members, workloads, and random faults.
 	Net, Nodes, Workloads, Faults bool
 }
@@ -62,6 +63,7 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 	if r.StartsWithData(ctx, base, c.store) {
 		gaps = append(gaps, spareData(space, o)...)
 	}
+	gaps = append(gaps, c.withoutRawCalls(space)...)
 	if rejected := fit.Decide(subjects, gaps); len(rejected) > 0 {
 		return nil, nil, runner.Refuse(rejected, "")
 	}
