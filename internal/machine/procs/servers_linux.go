@@ -15,6 +15,9 @@ import (
 const (
 	// serverPollInterval is how often the known processes are checked for their end, and the shortest time between two searches for more.
 	serverPollInterval = 20 * time.Millisecond
+	// forkPollInterval is how often new children are looked for during the first forkPollTime without a server. One may crash sooner than a
+	// search would find it.
+	forkPollInterval, forkPollTime = 2 * time.Millisecond, time.Second
 	// serverSearchInterval is the time between two searches while a server is running.
 	serverSearchInterval = time.Second
 	// maxHelpers and maxWorkers limit the processes that are watched beside the servers, because each takes a descriptor.
@@ -62,10 +65,10 @@ func (w *serverWatch) start(p *Process, ports []int) {
 }
 
 func (w *serverWatch) poll() {
-	tick := time.NewTicker(serverPollInterval)
+	tick := time.NewTimer(0)
 	defer tick.Stop()
-	var searched time.Time
-	for served := time.Now(); ; {
+	served := time.Now()
+	for searched := served; ; {
 		select {
 		case <-w.process.done:
 			return
@@ -74,19 +77,43 @@ func (w *serverWatch) poll() {
 		w.mu.Lock()
 		w.collect()
 		const slowdown = 50 // the longer a server takes to start, the less often it is searched for
-		pause := min(time.Since(served)/slowdown, serverSearchInterval)
-		if w.hasServer() {
+		interval, pause := serverPollInterval, min(max(time.Since(served)/slowdown, serverPollInterval), serverSearchInterval)
+		switch {
+		case w.hasServer():
 			served, pause = time.Now(), serverSearchInterval
+		case w.isActive() && !w.process.tree.rootEnded.Load():
+			w.watchChildren()
+			if time.Since(served) < forkPollTime {
+				interval = forkPollInterval
+			}
 		}
 		if time.Since(searched) >= pause {
 			w.search()
 			searched = time.Now()
 		}
 		w.mu.Unlock()
+		tick.Reset(interval)
+	}
+}
+
+// watchChildren watches the descendants of the command, without asking which of them listen. That is much cheaper than a search.
+func (w *serverWatch) watchChildren() {
+	pids := procfs.Children(w.process.group)
+	for i := 0; i < len(pids) && i < maxHelpers; i++ {
+		r, alive := readRelative(pids[i])
+		if known := w.find(pids[i]); alive && (known == nil || len(known.listeners) == 0) {
+			w.watch(r, nil) // its name changes when it executes a program
+		}
+		pids = append(pids, procfs.Children(pids[i])...)
 	}
 }
 
 func (w *serverWatch) hasServer() bool { return slices.ContainsFunc(w.watched, (*watched).isServer) }
+
+// serves reports whether a server runs the program with a name.
+func (w *serverWatch) serves(name string) bool {
+	return slices.ContainsFunc(w.watched, func(p *watched) bool { return p.isServer() && p.name == name })
+}
 
 func (w *serverWatch) isActive() bool { return w.process != nil && !w.over }
 
@@ -156,6 +183,8 @@ func (w *serverWatch) collect() {
 			w.record(status)
 		case IsCrashSignal(status) && !w.hasServer():
 			w.early[p.name] = status
+		case IsCrashSignal(status) && w.serves(p.name): // its successor was found first
+			w.record(status)
 		}
 	}
 }
