@@ -60,7 +60,7 @@ type Choices struct {
 	ToLeader     bool             // all clients connect to the leader
 	Only         *history.Request // the Get or Range that is sent in the place of each request of the load; nil = none
 	NoProbes     bool             // faults get neither probes nor witnesses
-	NamesRoles   bool             // the user has scheduled a fault for the leader or a follower
+	NamesRoles   bool             // the user has aimed a fault at the leader or a follower
 	AsksProgress bool             // the scenario has trials, or lists progress checks
 	LastWrite    int              // the size of the last write before a kill, in bytes; 0 = scenarios.DefaultLastWrite
 	Sites        Geography        // nil = members and clients are in one place

@@ -147,8 +147,12 @@ func isAboutLoad(stated scenarios.Claim) bool {
 	return err == nil && !c.Metric.OfChecks
 }
 
-// namesRoles reports whether the user has scheduled a fault for the leader or a follower. Any member will do for a random step.
+// namesRoles reports whether the user has aimed a fault at the leader or a follower. Any member will do where the target was drawn.
 func namesRoles(s *scenarios.Scenario) bool {
 	namesRole := func(step scenarios.Step) bool { return !step.Storm && faultnames.Roles(step.Target) != nil }
-	return !IsGenerated(s) && slices.ContainsFunc(s.Faults.At, namesRole)
+	fixesRole := func(fault string) bool {
+		variant, _ := nemesis.ParseFaultFlag(s.Faults.Variants[fault] + "@0s") // most faults have none, and withVariants reports a wrong one
+		return faultnames.Roles(string(variant.Target)) != nil
+	}
+	return !IsGenerated(s) && (slices.ContainsFunc(s.Faults.At, namesRole) || slices.ContainsFunc(s.Faults.Random, fixesRole))
 }
