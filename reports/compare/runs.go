@@ -185,10 +185,8 @@ func timeWarnings(base, other []Run) (all []string) {
 		all = append(all, fmt.Sprintf("the runs used different machines of the same type: %s vs. %s", list(a), list(b)))
 	}
 	all = append(all, RunWarnings(slices.Concat(base, other))...)
-	for _, run := range other {
-		if run.Document.Run != "" && slices.ContainsFunc(base, func(r Run) bool { return r.Document.Run == run.Document.Run }) {
-			all = append(all, fmt.Sprintf("run %s is on both sides", run.Document.Run))
-		}
+	if shared := sharedRun(base, other); shared != "" {
+		all = append(all, fmt.Sprintf("run %s is on both sides", shared))
 	}
 	all = append(all, lowerBounds(append(slices.Clone(base), other...))...)
 	if slices.ContainsFunc(base, hadOwnQueues) != slices.ContainsFunc(other, hadOwnQueues) {

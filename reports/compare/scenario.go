@@ -11,13 +11,31 @@ import (
 
 // This file keeps a difference between the scenarios of two sides from being taken for one between their stores.
 
-// concludeScenarios leaves a comparison undecided if its sides got different loads or faults, and the user hasn't chosen them for that.
+// concludeScenarios leaves a comparison undecided if its sides share a run, or if they got different loads or faults and the user hasn't
+// chosen them for that.
 func (c *Comparison) concludeScenarios() {
-	if difference := otherScenario(c.Base, c.New); difference != "" && c.Exit != summary.ExitUnknown {
+	if len(c.Rows) == 0 { // it is undecided anyway
+		return
+	}
+	if difference := otherScenario(c.Base, c.New); difference != "" {
 		c.Exit = summary.ExitUnknown
 		c.Reason = fmt.Sprintf("undecided: the sides differ in %s, so the figures don't compare the stores; "+
 			"measure both with one scenario, or select the sides by that setting", difference)
 	}
+	if shared := sharedRun(c.Base, c.New); shared != "" && c.Exit == summary.ExitPass {
+		c.Exit, c.Reason = summary.ExitUnknown, fmt.Sprintf("undecided: run %s is on both sides", shared)
+	}
+}
+
+// sharedRun returns the ID of a run that both sides have, or "".
+func sharedRun(base, other []Run) string {
+	for _, run := range other {
+		d := run.Document
+		if d.Run != "" && slices.ContainsFunc(base, func(r Run) bool { return r.Document.Run == d.Run }) {
+			return d.Run
+		}
+	}
+	return ""
 }
 
 // otherScenario names what differs in the loads and faults of two sides, apart from the fields that have selected them; "" = nothing does.

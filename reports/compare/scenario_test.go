@@ -48,3 +48,12 @@ func TestAnOperationThatOneSideLeftOutPreventsAVerdict(t *testing.T) {
 		t.Errorf("exit code %d, %s", c.Exit, c.Reason)
 	}
 }
+
+func TestRunsAreNotComparedWithThemselves(t *testing.T) {
+	base := quick(0, 6, 1)
+	for _, other := range [][]compare.Run{base, append(quick(1000, 5, 1), base[2])} {
+		if c := compare.Compare(base, other, compare.UsualTolerance); c.Exit != summary.ExitUnknown || !strings.Contains(c.Reason, "on both sides") {
+			t.Errorf("exit code %d, %s", c.Exit, c.Reason)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
@@ -14,6 +15,9 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/html"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
+
+// countedRuns gives each run an ID of its own.
+var countedRuns atomic.Int64
 
 // counted returns runs whose instructions differ by up to 10 % with the seed, and whose function put takes some more.
 func counted(from uint64, more float64, change ...func(*summary.Document)) (all []compare.Run) {
@@ -24,7 +28,7 @@ func counted(from uint64, more float64, change ...func(*summary.Document)) (all 
 		p.At([]int32{serve}, work.Leader)[work.Instructions] = usual
 		p.At([]int32{p.Frame(work.Frame{Function: "example.com/<b>.put", Shape: uint32(1 + more)}), serve}, work.Leader)[work.Instructions] = 1000 + extra
 		d := summary.Document{
-			Schema: summary.VerdictSchema, Run: fmt.Sprint(seed, more), Scenario: "bench-puts", Seed: seed, Env: map[string]string{"cpu": fmt.Sprint(more)},
+			Schema: summary.VerdictSchema, Run: fmt.Sprint(seed, more, countedRuns.Add(1)), Scenario: "bench-puts", Seed: seed, Env: map[string]string{"cpu": fmt.Sprint(more)},
 			Work: &work.Counts{Go: "go1.26.8", Operations: 3000, Values: map[string]float64{
 				"work.instructions": usual + 1000 + extra, "work.leader.instructions": 30_000 + extra, "work.syncs": 0, "work.sent": 1200,
 			}},
