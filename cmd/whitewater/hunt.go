@@ -131,6 +131,9 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 	if call.options.Accepted, err = acceptedInHunt(base, call.accepted); err != nil {
 		return usagef("--accepted: %v", err)
 	}
+	if err := checkFindingsPage(r.Root); err != nil {
+		return err
+	}
 	machines, err := call.spread.spec(call.cmd, base.Target.Name)
 	if err != nil {
 		return err

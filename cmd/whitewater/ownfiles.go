@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -34,15 +35,30 @@ var fingerprints = map[string]*regexp.Regexp{
 	"csv":      regexp.MustCompile(`^index,process,node,stage,f,key,`),
 }
 
-// checkReportPaths rejects a command line if one of its reports would replace another kind of file.
+// checkReportPaths rejects a command line if one of its reports would replace another kind of file, or another of its reports.
 func checkReportPaths(cmd *cobra.Command) error {
+	flagOf := map[string]string{} // by path
 	for _, c := range copyFlags {
 		path, _ := cmd.Flags().GetString(c.flag) // it is empty if the command has no such flag
 		if err := checkReplaceable(c.flag, path, c.format); err != nil {
 			return err
 		}
+		absolute := followup.Absolute(path)
+		if other := flagOf[absolute]; other != "" && path != "" && !strings.HasPrefix(absolute, "/dev/") {
+			return usagef("--%s %s: --%s writes that file, too; choose another path", c.flag, path, other)
+		}
+		flagOf[absolute] = c.flag
 	}
 	return nil
+}
+
+// checkFindingsPage rejects a hunt if its page would replace a file of the user's. Beside an earlier hunt, the file is that hunt's page.
+func checkFindingsPage(root string) error {
+	hunts := huntStore(root)
+	if isReplaceable(hunts.Page(), "html") || hunts.HasHunts() {
+		return nil
+	}
+	return usagef("--store %s: a hunt would replace %s, which Whitewater didn't write; move it, or choose another directory", root, hunts.Page())
 }
 
 // checkReplaceable returns the error of a flag whose file isn't replaceable.

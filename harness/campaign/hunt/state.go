@@ -182,6 +182,12 @@ func (s *State) judges(g *gate.Gate) bool {
 	return s.Change.Sum == g.Sum() && (s.Change.BaseBuild == "" || s.Change.BaseBuild == g.Base.Sum())
 }
 
+// HasHunts reports whether the store has a hunt that can be read.
+func (s Store) HasHunts() bool {
+	all, _ := s.hunts() // Open reports the error
+	return len(all) > 0
+}
+
 // hunts returns the stored hunts, the oldest first.
 func (s Store) hunts() (all []*State, err error) {
 	folders, err := os.ReadDir(filepath.Join(s.Root, huntsFolder))
