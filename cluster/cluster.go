@@ -126,9 +126,9 @@ type Cluster struct {
 
 // API is the result of trying the features of etcd's API on the server of a target file.
 type API struct {
-	Tried       int
-	Differences []string // a feature each: "delete: refused"
-	HadData     bool     // the server didn't start empty, so it may belong to someone else
+	Tried         int
+	Differences   []string // a feature each: "delete: refused"
+	FirstRevision int64    // of the first write to the server, which is 2 in an empty etcd
 	// Etcd is the version of a server that has turned out to be etcd. Otherwise, NotEtcd says which response has ruled that out.
 	Etcd, NotEtcd string
 	// Adapt returns a request without the parts that the server would ignore, or false if it needs a feature that the server lacks.

@@ -49,7 +49,7 @@ func speak(ctx context.Context, c *cluster.Cluster, features []feature) error {
 		return &cluster.EnvironmentError{Doing: "try etcd's API on " + c.Driver, Err: err, Hint: "the first of its ports must serve that API, without TLS or logins"}
 	}
 	c.Data = &cluster.Data{Prefix: name + "/", Revision: revision}
-	c.API = &cluster.API{Tried: len(features), HadData: s.hadData, Adapt: found.adapt}
+	c.API = &cluster.API{Tried: len(features), FirstRevision: s.firstRevision, Adapt: found.adapt}
 	for _, d := range found {
 		c.API.Differences = append(c.API.Differences, d.name+": "+d.how)
 	}

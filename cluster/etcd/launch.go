@@ -65,8 +65,8 @@ type system struct {
 	before   *member.Contents           // of the user's data; nil = not known
 	probes   map[history.NodeID]*client // bypass the links, for Status and Admin
 
-	hadData    bool // a server with etcd's API had been written to before its survey
-	needsLogin bool // the user's data has authentication enabled
+	firstRevision int64 // see cluster.API
+	needsLogin    bool  // the user's data has authentication enabled
 }
 
 // Launch starts a new cluster and returns when all members answer and agree on a leader. Problems of the machine are

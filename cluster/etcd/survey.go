@@ -36,7 +36,7 @@ func (s *system) survey(ctx context.Context, id history.NodeID, prefix string, f
 	if t := try("first", mark); t.how != "" || revision == 0 {
 		return nil, 0, errors.New("the store can't create a key and report its revision: " + t.how)
 	}
-	s.hadData = revision > 2 // that is the first write to an empty store
+	s.firstRevision = revision
 	for i := range features {
 		if t := try(fmt.Sprint(i), features[i].try); t.how != "" {
 			found = append(found, difference{&features[i], t.how})

@@ -25,38 +25,31 @@ func (r *Runner) AskServer(ctx context.Context, s *scenarios.Scenario, store *ta
 	if store == nil || store.API == "" || r.Connects || SkipProbes || !slices.ContainsFunc(subjects, needsAdmin) {
 		return
 	}
-	if answer, err := r.server(ctx, s.Target); err == nil {
-		store.NotEtcd = answer.notEtcd
+	recorded, err := readOnce(&r.servers, s.Target.Name, func() (*harness.Recorded, error) { return r.runBriefly(ctx, s.Target, nil) })
+	if err == nil {
+		store.NotEtcd = recorded.History.Meta.NotEtcd
 	}
 }
 
-// StartsWithData reports whether a target file with etcd's API leads to a store that has data, such as one that runs elsewhere. It makes
-// the same short run as AskServer. A simulated store can't have any. store may be nil.
-func (r *Runner) StartsWithData(ctx context.Context, s *scenarios.Scenario, store *target.Store) bool {
+// OutlivesRuns reports whether a target file with etcd's API leads to a store that keeps its data from one run to the next, as one does
+// that runs elsewhere. Unless the store starts empty, that takes two short runs. store may be nil.
+func (r *Runner) OutlivesRuns(ctx context.Context, s *scenarios.Scenario, store *target.Store) (bool, error) {
 	if store == nil || store.API == "" || r.Simulated || SkipProbes {
-		return false
+		return false, nil
 	}
-	answer, err := r.server(ctx, s.Target)
-	return err != nil || answer.hadData // a store that didn't answer this time may have data, too
+	var began int64
+	noteRevision := func(c *cluster.Cluster) { began = c.API.FirstRevision }
+	const firstInEmptyStore = 2
+	first, err := r.runBriefly(ctx, s.Target, noteRevision)
+	if err != nil || began <= firstInEmptyStore {
+		return false, err
+	}
+	_, err = r.runBriefly(ctx, s.Target, noteRevision)
+	return err == nil && began > first.History.Meta.RevisionOffset, err
 }
 
-// serverAnswer is what a short run has shown about a server with etcd's API.
-type serverAnswer struct {
-	notEtcd string
-	hadData bool
-}
-
-func (r *Runner) server(ctx context.Context, t scenarios.Target) (serverAnswer, error) {
-	return readOnce(&r.servers, t.Name, func() (answer serverAnswer, err error) {
-		recorded, err := r.runBriefly(ctx, t, func(c *cluster.Cluster) { answer.hadData = c.API != nil && c.API.HadData })
-		if err == nil {
-			answer.notEtcd = recorded.History.Meta.NotEtcd
-		}
-		return answer, err
-	})
-}
-
-// runBriefly records a few requests to a target, without faults, and keeps no files. In real time, it passes the cluster to launched.
+// runBriefly records a few requests to a target, without faults, and keeps no files. In real time, it passes the cluster to launched,
+// which may be nil.
 func (r *Runner) runBriefly(ctx context.Context, t scenarios.Target, launched func(*cluster.Cluster)) (*harness.Recorded, error) {
 	s := scenarios.Default()
 	s.Seed, s.Target = 1, t
@@ -77,7 +70,7 @@ func (r *Runner) runBriefly(ctx context.Context, t scenarios.Target, launched fu
 	driver := ready.Driver
 	driver.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		c, err := ready.Driver.Launch(ctx, spec)
-		if err == nil {
+		if err == nil && launched != nil {
 			launched(c)
 		}
 		return c, err

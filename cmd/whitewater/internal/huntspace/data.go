@@ -1,41 +1,32 @@
 package huntspace
 
 import (
-	"maps"
-	"slices"
+	"context"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
-	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
-// spareData keeps a hunt in a store that has data from sending requests that affect all of its keys, unless the user has named their
-// workload or fault. It narrows the workloads, and returns the gaps of the operations and faults that the hunt must do without.
-func spareData(space *hunt.Space, o Options) (gaps capability.Gaps) {
-	leaveOut := func(role capability.Role, name, flag string) {
-		if len(gaps.About(role, name)) == 0 {
-			lack := capability.Lack{Reason: "the store has data that this would affect", Remedy: "choose it with " + flag}
-			gaps = append(gaps, capability.Gap{Role: role, Subject: name, Demand: capability.Optional, Provider: capability.Store, Lack: lack})
-		}
+// This file keeps a hunt with default settings away from data that isn't its own.
+
+// spareData refuses a hunt in a store that outlives its runs, unless the user has chosen the workloads and faults. The usual ones compact
+// and defragment it, change its members, and keep adding keys.
+func (c *candidates) spareData(ctx context.Context, r *runner.Runner) error {
+	if c.options.Workloads && c.options.Faults {
+		return nil
 	}
-	for _, f := range space.Faults {
-		if !o.Faults && f.Needs(nemesis.Admin) {
-			leaveOut(capability.Fault, f.Name, "--nemesis")
-		}
+	outlives, err := r.OutlivesRuns(ctx, c.base, c.store)
+	if outlives {
+		return failure.Usagef("%s leads to a store that keeps its data between runs, and a hunt would compact, defragment, and fill it; "+
+			"let the command start a new store in {data}, or choose what to send with --workload and --nemesis", c.base.Target.Name)
 	}
-	for i, w := range space.Workloads {
-		mix := maps.Clone(w.Params.Mix)
-		for _, operation := range slices.Sorted(maps.Keys(mix)) {
-			if !o.Workloads && slices.Contains(w.Sends(map[string]int{operation: 1}), history.Compact) {
-				delete(mix, operation)
-				leaveOut(capability.Operation, operation, "--workload")
-			}
-		}
-		space.Workloads[i].Params.Mix = mix
+	if r.UsesWorkers { // the store may only start on their machines
+		return nil
 	}
-	return gaps
+	return runner.WithCode(ctx, err)
 }
 
 // withoutRawCalls leaves test programs out of a real-time hunt in a gRPC store, unless the user has chosen them. They call any method, with

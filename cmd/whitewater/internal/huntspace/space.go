@@ -39,6 +39,9 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := c.spareData(ctx, r); err != nil {
+		return nil, nil, err
+	}
 	subjects := c.subjects()
 	r.AskServer(ctx, base, c.store, subjects)
 	space, err := c.space(r)
@@ -59,9 +62,6 @@ func Of(ctx context.Context, r *runner.Runner, base *scenarios.Scenario, o Optio
 			gaps = append(gaps, lacking...)
 		}
 		space.NoDisks, space.PowerCuts = true, false
-	}
-	if r.StartsWithData(ctx, base, c.store) {
-		gaps = append(gaps, spareData(space, o)...)
 	}
 	gaps = append(gaps, c.withoutRawCalls(space)...)
 	if rejected := fit.Decide(subjects, gaps); len(rejected) > 0 {
