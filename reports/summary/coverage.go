@@ -49,6 +49,11 @@ func (s *Summary) blockingGap() (string, bool) {
 	return record[i].Gap, true
 }
 
+// isBlockedBy reports whether the entry with this name keeps the run from passing.
+func (s *Summary) isBlockedBy(name string) bool {
+	return slices.ContainsFunc(s.coverage, func(c history.Coverage) bool { return c.Name == name && c.Blocks() })
+}
+
 // account builds the coverage record.
 func (s *Summary) account(h *history.History) {
 	if s.cut != "" {
@@ -86,7 +91,7 @@ func (s *Summary) cover(c history.Coverage) {
 // accountForCheck adds a check's own entries, after one for the check as a whole. That also covers checks that state nothing themselves.
 func (s *Summary) accountForCheck(r *checker.Result) {
 	stated := slices.ContainsFunc(r.Coverage, func(c history.Coverage) bool { return c.Blocks() && c.Gap == r.Why })
-	isSkippedChoice := r.Verdict == checker.Skipped && slices.Contains(s.chosen, r.Checker)
+	isSkippedChoice := s.isSkippedChoice(*r)
 	switch {
 	case r.Verdict == checker.Unknown && !stated:
 		s.cover(history.Coverage{Check: r.Checker, Name: "records", Needed: 1, Gap: r.Why})
@@ -101,6 +106,11 @@ func (s *Summary) accountForCheck(r *checker.Result) {
 		c.Check = r.Checker
 		s.cover(c)
 	}
+}
+
+// isSkippedChoice reports whether a check that the scenario lists had nothing to judge.
+func (s *Summary) isSkippedChoice(r checker.Result) bool {
+	return r.Verdict == checker.Skipped && slices.Contains(s.chosen, r.Checker)
 }
 
 // accountForFaults adds an entry for each kind of fault. One that wasn't carried out, or that had no effect, has tested nothing.
@@ -133,8 +143,7 @@ func (s *Summary) accountForFaults(h *history.History) {
 			Gap: fmt.Sprintf("%d of %d planned faults never ran", planned-len(s.Faults), planned)})
 	}
 	isUnaimed := func(f history.Fault) bool { return f.Unaimed }
-	blocks := slices.ContainsFunc(s.coverage, func(c history.Coverage) bool { return c.Name == CoversTargets })
-	if slices.ContainsFunc(h.Faults, isUnaimed) && !blocks {
+	if slices.ContainsFunc(h.Faults, isUnaimed) && !s.isBlockedBy(CoversTargets) {
 		s.cover(history.Coverage{Name: CoversTargets, Needed: 1, Optional: true, Gap: UnaimedGap})
 	}
 }

@@ -169,7 +169,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Replay, "tries again, once the target file's command starts the server itself, and not through a daemon such as Docker's"}}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "files-outside-data" }):
 		return []Step{{c.Replay, "tries again, once the store keeps its files in {data}, or compose.data lists their directories"}}
-	case unknown(func(r *checker.Result) bool {
+	case s.isBlockedBy(CoversTargets), unknown(func(r *checker.Result) bool {
 		return r.Doubt == "ambiguous-response" || strings.HasPrefix(r.Doubt, "status.")
 	}):
 		return []Step{{c.Replay, "tries again, once you have corrected the target file"}}
@@ -194,10 +194,12 @@ func (s *Summary) deciding() (steps []Step) {
 			return []Step{{c.changed(more), "sends enough operations for a verdict; they need a larger --total"}}
 		}
 		return []Step{{c.lasting(max(5*s.Latency.Length, 10*time.Second)), "runs longer, so that there are enough operations"}}
-	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "":
+	case s.count(checker.Skipped) == len(s.Checks) && s.Meta.Incomplete == "", s.needsChosen && slices.ContainsFunc(s.Checks, s.isSkippedChoice):
 		return []Step{{extended(c.Program, "list checks"), "describes each check; select checks with --checks"}}
 	case s.findings.Safety != checker.Pass:
 		return nil
+	case slices.ContainsFunc(s.Gaps, func(gap history.Coverage) bool { return gap.Blocks() && gap.Fault != "" }):
+		return []Step{{c.lasting(2 * s.Latency.Length), "runs longer, so that there is time for every fault"}}
 	case slices.ContainsFunc(s.Claims, leavesLossesOpen):
 		return s.decidingLosses()
 	case s.neededRate() > 0:

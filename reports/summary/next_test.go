@@ -24,6 +24,9 @@ func TestNext(t *testing.T) {
 	late.Meta.Planned = len(late.Faults) + 1
 	own := *calm
 	own.Meta.Client, own.Meta.ElectionTimeout = "client.py", 0
+	unaimed := *calm
+	unaimed.Meta.Coverage = []*history.Coverage{{Name: summary.CoversTargets, Needed: 1, Gap: summary.UnaimedGap}}
+	withSkipped := append(example.Passed(calm), checker.Result{Checker: "bank", Verdict: checker.Skipped})
 	doubt := func(name string) []checker.Result { return []checker.Result{{Checker: "activity", Doubt: name}} }
 	unknown := func(why string) []checker.Result { return []checker.Result{{Checker: "linearizable", Why: why}} }
 	claim := func(text string) summary.Options {
@@ -67,6 +70,9 @@ func TestNext(t *testing.T) {
 		{calm, unknown("the memory limit of 8GiB was reached"), summary.Options{}, "check X --checker-timeout 2m --strict=true --checker-memory 16GiB"},
 		{calm, unknown("something else"), summary.Options{}, "replay"},
 		{calm, []checker.Result{{Verdict: checker.Skipped}}, summary.Options{}, "ww list checks"},
+		{calm, withSkipped, summary.Options{Chosen: []string{"bank"}, NeedsChosen: true}, "ww list checks"},
+		{&unaimed, example.Passed(calm), summary.Options{}, "replay"},
+		{calm, example.Passed(calm), summary.Options{Gaps: []history.Coverage{{Fault: "kill", Needed: 1, Gap: "no time"}}}, "run --duration 20s"},
 		{&own, doubt("no-service"), summary.Options{}, "run --election-timeout 1s"},
 		{calm, doubt("no-service"), summary.Options{}, "replay"},
 		{&own, doubt("files-outside-data"), summary.Options{}, "replay"},
