@@ -88,9 +88,9 @@ func TestPages(t *testing.T) {
 
 // The page of a comparison needs no chart library, and shows what was recorded as text.
 func TestComparison(t *testing.T) {
-	side := func(slow float64) (runs []compare.Run) {
+	side := func(suffix string, slow float64) (runs []compare.Run) {
 		for i := range 8 {
-			d := summary.Document{Run: fmt.Sprintf("20261122T0615%02dZ-7f3a", i), Scenario: "calm<script>", Loop: "open", Latency: map[string]summary.LatencySet{}}
+			d := summary.Document{Run: fmt.Sprintf("20261122T0615%02dZ-%s", i, suffix), Scenario: "calm<script>", Loop: "open", Latency: map[string]summary.LatencySet{}}
 			d.Target = summary.TargetLine{Name: "etcd", Version: "3.7.3", Nodes: 3}
 			for j, op := range []string{"read", "write"} {
 				luck := 1 + .01*float64((i*(5+j))%8)
@@ -102,7 +102,7 @@ func TestComparison(t *testing.T) {
 	}
 	for name, slow := range map[string]float64{"regression": 1.12, "no-regression": 1} {
 		var out bytes.Buffer
-		if err := html.WriteComparison(&out, compare.Compare(side(1), side(slow), .05)); err != nil {
+		if err := html.WriteComparison(&out, compare.Compare(side("7f3a", 1), side("c01d", slow), .05)); err != nil {
 			t.Fatal(err)
 		}
 		text := out.String()
