@@ -75,7 +75,7 @@ version: 1
 seed: %d
 target: { name: model.yaml, nodes: 3 }
 load: { workload: %s, clients: 3, rate: 60/s, duration: 2s, warmup: 0s, timeout: 1s }
-faults: { probes: false, at: [{ t: 1200ms, do: kill, target: leader, for: 200ms }] }
+faults: { probes: false, at: [{ t: 1200ms, do: kill, target: %s, for: 200ms }] }
 `
 
 // run starts a model, and has the harness test it. The members answer in real time, over TCP, while the harness has virtual time.
@@ -85,7 +85,7 @@ func run(t *testing.T, d *dialect, file description, bug string, seed uint64) re
 	if err != nil {
 		t.Fatal(err, r.file)
 	}
-	s, err := scenarios.Parse("dialect.yaml", fmt.Appendf(nil, scenario, seed+1, d.load()), scenarios.Names{})
+	s, err := scenarios.Parse("dialect.yaml", fmt.Appendf(nil, scenario, seed+1, d.load(), d.victim()), scenarios.Names{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,6 +112,14 @@ func run(t *testing.T, d *dialect, file description, bug string, seed uint64) re
 		t.FailNow()
 	}
 	return r
+}
+
+// victim returns the target of the kill. Only the members' refusals show who leads, so a store that forwards requests has no known leader.
+func (d *dialect) victim() string {
+	if d.forwards {
+		return "one"
+	}
+	return "leader"
 }
 
 // load returns a workload with its settings. A store with rules for keys gets one whose keys have slashes.
