@@ -39,7 +39,7 @@ func TestMatrix(t *testing.T) {
 		tests []func(workspace)
 	}{
 		{"portable build", "whitewater_portable", restrictions{Unprivileged: true}, []func(workspace){
-			throughputClaim, faultExperiment, targetFile, namedFaultsAreRefused, matrixAdapts, findingsFallBack,
+			throughputClaim, faultExperiment, targetFile, namedFaultsAreRefused, matrixNamesItsGaps, findingsFallBack,
 		}},
 		{"container", "", restrictions{Container: true}, []func(workspace){
 			namedFaultsAreRefused, stormAdapts, huntAdapts, findingsFallBack, simulationNeedsNoPrivileges, findingFallsBackToSimulation,
@@ -144,10 +144,10 @@ func stormAdapts(w workspace) {
 	}
 }
 
-func matrixAdapts(w workspace) {
+func matrixNamesItsGaps(w workspace) {
 	w.write("short.yaml", "version: 1\nload: { rate: 100/s, duration: 1s, warmup: 0s }\nfaults: { overtime: 1m }\n")
 	w.write("matrix.yaml", "version: 1\nscenarios: [short.yaml, power-chaos]\n")
-	w.run(0, "matrix run matrix.yaml --markdown matrix.md --junit matrix.xml --json matrix.json --html matrix.html")
+	w.run(4, "matrix run matrix.yaml --markdown matrix.md --junit matrix.xml --json matrix.json --html matrix.html")
 	w.expect("power-loss: Linux is required", "stdout", "matrix.md", "matrix.xml", "matrix.json", "matrix.html")
 }
 
