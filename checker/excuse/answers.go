@@ -33,7 +33,7 @@ var ofAnswers = []Excuse{
 		Symptoms: "serializable: went-back",
 		Covers: func(h *history.History, f *verdict.Finding) bool {
 			e := evidenceOf(h, f.Node)
-			return (e == nil || wasRestarted(e)) && faultOn(h, f, mayRestart)
+			return (e == nil || wasRestarted(e)) && faultOn(h, f, MayRestart)
 		},
 		Proves: func(h *history.History, f *verdict.Finding) bool {
 			killed := func(fault *history.Fault) bool { return fault.TookEffect && fault.Does(history.Kills) }
@@ -92,8 +92,8 @@ func Compacted(f verdict.Finding, others verdict.Unrecorded, rev int64) verdict.
 	return f.Unless(others.Reaches(rev), UnrecordedCompaction).Unless(others.Unseen(), PossibleCompaction)
 }
 
-// mayRestart reports whether a fault may end a member's process and start another one.
-func mayRestart(f *history.Fault) bool {
+// MayRestart reports whether a fault may end a member's process and start another one.
+func MayRestart(f *history.Fault) bool {
 	return f.MayDo(history.Kills, history.Replaces, history.ResetsTerms) || f.EndsProcesses()
 }
 

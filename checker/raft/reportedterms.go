@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
+	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
@@ -82,8 +83,7 @@ func (m *reportedTerms) add(h *history.History, s *history.Status) {
 // mayHaveRestarted reports whether a fault may have ended a member's process between two of its statuses.
 func mayHaveRestarted(h *history.History, before, after *history.Status) bool {
 	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		restarts := f.MayDo(history.Kills, history.Replaces, history.ResetsTerms) || f.EndsProcesses()
-		return restarts && slices.Contains(f.Nodes, after.Node) && verdict.Active(&f, before.At, after.At)
+		return excuse.MayRestart(&f) && slices.Contains(f.Nodes, after.Node) && verdict.Active(&f, before.At, after.At)
 	})
 }
 
