@@ -2,12 +2,11 @@ package harness
 
 import (
 	"errors"
-	"io/fs"
-	"os"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/text/glob"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -31,9 +30,8 @@ func guardLogs(run *store.Run, redactor secrets.Redactor) (redact func() error, 
 	return func() error {
 		var errs []error
 		for _, pattern := range foreignLogs {
-			names, _ := fs.Glob(os.DirFS(run.Path()), pattern) // the pattern is right
-			for _, name := range names {
-				errs = append(errs, procs.RewriteLog(run.File(name), redactor.Redact))
+			for _, path := range glob.In(run.Path(), pattern) {
+				errs = append(errs, procs.RewriteLog(path, redactor.Redact))
 			}
 		}
 		if err := errors.Join(errs...); err != nil {
