@@ -48,11 +48,13 @@ type Op struct {
 	Process Process
 	Node    NodeID // the member the client is bound to
 	Stage   Stage
-	Request Request
-	Result  Result
-	Due     time.Duration // when the pace wanted it sent; equals Call in a closed loop
-	Call    time.Duration
-	Return  time.Duration // when the client had its answer or gave up waiting
+	// Workload says which of several workloads sent it; see Meta.WorkloadOf.
+	Workload WorkloadNumber
+	Request  Request
+	Result   Result
+	Due      time.Duration // when the pace wanted it sent; equals Call in a closed loop
+	Call     time.Duration
+	Return   time.Duration // when the client had its answer or gave up waiting
 }
 
 // Answerer returns the member that answered the operation, or that was asked last if none did. That isn't Node if a client program went
@@ -112,11 +114,13 @@ type Meta struct {
 	// Judge is the consistency that reads are judged by: "" = each by what it asked for; "linearizable" = serializable
 	// reads too, in a negative control; "serializable" = linearizable reads too.
 	Judge       string  `json:"judge,omitempty"`
-	Rate        float64 `json:"rate,omitempty"` // offered operations per second; 0 = closed loop
-	Open        bool    `json:"open_loop" text:"open"`
+	Rate        float64 `json:"rate,omitempty"`        // planned operations per second of all open loops; 0 = there is none
+	Open        bool    `json:"open_loop" text:"open"` // some workload is an open loop; see HasClosedLoop
 	Clients     int     `json:"clients,omitempty"`
 	Total       int     `json:"total,omitempty"` // measured operations that were asked for; 0 = as many as fit into the time
 	Interrupted bool    `json:"interrupted,omitempty"`
+	// Workloads describes each workload, if the run has several. Older histories lack it.
+	Workloads []Workload `json:"workloads,omitempty"`
 	// Client is the program that sent the load's operations; "" = Whitewater's own client. ClientFaults are its violations of
 	// the protocol, and ClientNotes what else is worth knowing of it, a sentence each.
 	Client           string        `json:"client,omitempty"`

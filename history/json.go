@@ -72,7 +72,11 @@ func appendOp(b []byte, op *Op, kind string) []byte {
 	if op.Stage != Load {
 		b = appendText(b, `,"stage":`, op.Stage.String())
 	}
-	return appendText(b, `,"node":`, string(op.Node))
+	b = appendText(b, `,"node":`, string(op.Node))
+	if op.Workload != 0 {
+		b = strconv.AppendInt(append(b, `,"workload":`...), int64(op.Workload), 10)
+	}
+	return b
 }
 
 // appendRequest appends the request's members, without braces.

@@ -51,9 +51,11 @@ func (q *quickParser) parse(line []byte) *Op {
 	op.Stage = q.stage()
 	q.expect(`,"node":"`)
 	op.Node = q.node()
-	if q.failed || string(q.rest) != "}" {
+	workload := q.member(`,"workload":`)
+	if q.failed || string(q.rest) != "}" || !isWorkloadNumber(workload) {
 		return nil
 	}
+	op.Workload = WorkloadNumber(workload)
 	return op
 }
 

@@ -32,7 +32,8 @@ func randomText(rng *rand.Rand) string {
 func randomGetOrPut(rng *rand.Rand) *Op {
 	number := func() int64 { return rng.Int64() >> (3 + rng.IntN(61)) }
 	op := &Op{ID: int(number()), Process: Process(rng.IntN(99)), Node: NodeID(randomText(rng)), Stage: Stage(rng.IntN(4)),
-		Call: time.Duration(number()), Return: time.Duration(number())}
+		Workload: WorkloadNumber(rng.IntN(3)),
+		Call:     time.Duration(number()), Return: time.Duration(number())}
 	op.Due = op.Call - time.Duration(rng.IntN(2))
 	op.Request, op.Result.Outcome = Request{Key: randomText(rng)}, OK
 	switch rng.IntN(4) {

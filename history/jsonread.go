@@ -103,6 +103,8 @@ func (s *jsonScanner) op(kind string) *Op {
 			op.Stage = s.stage()
 		case "node":
 			op.Node = NodeID(s.name())
+		case "workload":
+			op.Workload = s.workload()
 		case "create":
 			read.Create = s.number()
 		case "mod":
@@ -157,6 +159,14 @@ func (s *jsonScanner) stage() Stage {
 	}
 	s.failUnknown("unknown stage %q; allowed: %s", word, strings.Join(stages, ", "))
 	return Load
+}
+
+func (s *jsonScanner) workload() WorkloadNumber {
+	n := s.number()
+	if !isWorkloadNumber(n) {
+		s.fail("workload %d is out of range", n)
+	}
+	return WorkloadNumber(n)
 }
 
 // operands reads what is written; of a CAS, the pair of what is expected and what is written.

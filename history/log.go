@@ -15,6 +15,7 @@ const StillOpen = "no answer when the run ended"
 // while an operation is in flight.
 type Log struct {
 	recorder *Recorder
+	workload WorkloadNumber
 	process  Process // the last one used; -1 = none
 	retired  bool    // that process had an unknown outcome
 	open     bool    // an operation is in flight
@@ -25,6 +26,9 @@ type Log struct {
 	// What Drain has taken of them so far.
 	drainedCalls, drainedReturns int
 }
+
+// SetWorkload says which of several workloads sends the log's further operations.
+func (l *Log) SetWorkload(number WorkloadNumber) { l.workload = number }
 
 // Invoke stamps the call and journals the operation, before it is sent. A negative due time means a closed loop: the
 // operation is due when it is called. It panics if the log's last operation has not completed, or the process is another
@@ -40,7 +44,7 @@ func (l *Log) Invoke(p Process, node NodeID, stage Stage, due time.Duration, req
 	l.open = true
 	op := l.recorder.newOp()
 	op.ID, op.Process, op.Node, op.Stage = l.recorder.number(&l.recorder.id), p, node, stage
-	op.Request = req
+	op.Workload, op.Request = l.workload, req
 	if !l.recorder.passing {
 		l.recorder.values.share(&op.Request.Value)
 	}

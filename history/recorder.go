@@ -166,6 +166,7 @@ func (r *Recorder) metaCopy() *Meta {
 	meta := r.meta
 	meta.Nodes, meta.Unsent, meta.LostGenerators = slices.Clone(meta.Nodes), slices.Clone(meta.Unsent), slices.Clone(meta.LostGenerators)
 	meta.UnsentReads, meta.UnsentWrites = slices.Clone(meta.UnsentReads), slices.Clone(meta.UnsentWrites)
+	meta.Workloads = cloneWorkloads(meta.Workloads)
 	return &meta
 }
 

@@ -64,6 +64,9 @@ func (op Op) String() string {
 	if op.Due != op.Call {
 		t.bare("due=" + op.Due.String())
 	}
+	if op.Workload != 0 {
+		t.bare("workload=" + strconv.Itoa(int(op.Workload)))
+	}
 	if op.Stage != Load {
 		t.bare(op.Stage.String())
 	}
@@ -100,11 +103,7 @@ func (s *scanner) op(op *Op) {
 	op.Call = s.duration("the time of the call")
 	op.Return = s.duration("the time of the return")
 	op.Due = op.Call
-	if name, ok := s.option(); ok {
-		if name != "due" {
-			s.failUnknown("unknown option %q; allowed: due", name)
-		}
-		op.Due = s.duration("the scheduled start time")
+	for s.opOption(op) {
 	}
 	if s.peek() != "" {
 		op.Stage = s.stage()
@@ -113,6 +112,25 @@ func (s *scanner) op(op *Op) {
 	s.request(&op.Request)
 	s.expect("->")
 	s.result(op.Request, &op.Result, false)
+}
+
+// opOption reads an option after an operation's times, and reports whether there was one.
+func (s *scanner) opOption(op *Op) bool {
+	name, found := s.option()
+	switch {
+	case !found:
+	case name == "due":
+		op.Due = s.duration("the scheduled start time")
+	case name == "workload":
+		n := s.number("a workload's number")
+		if !isWorkloadNumber(n) {
+			s.fail("workload %d is out of range", n)
+		}
+		op.Workload = WorkloadNumber(n)
+	default:
+		s.failUnknown("unknown option %q; allowed: due, workload", name)
+	}
+	return found && s.err == nil
 }
 
 func (s *scanner) process() Process {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/csv"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -25,14 +26,23 @@ func cell(text string) string {
 }
 
 // WriteCSV writes a row for each operation, with its columns named in the first. A history without times has empty ones.
+// If the run has several workloads, the last column names the one that sent the operation.
 func WriteCSV(ctx context.Context, w io.Writer, s *history.Stream) error {
 	out := csv.NewWriter(w)
-	if err := out.Write(columns); err != nil {
+	meta, header := &s.Outline.Meta, columns
+	if len(meta.Workloads) > 0 {
+		header = append(slices.Clip(columns), "workload")
+	}
+	if err := out.Write(header); err != nil {
 		return err
 	}
 	err := s.Read(ctx, func(p *history.Piece) error {
 		for _, op := range p.Ops {
-			if err := out.Write(rowOf(op, s.Outline.Meta.Untimed)); err != nil {
+			row := rowOf(op, meta.Untimed)
+			if len(meta.Workloads) > 0 {
+				row = append(row, cell(cmp.Or(meta.WorkloadOf(op), &history.Workload{}).Name))
+			}
+			if err := out.Write(row); err != nil {
 				return err
 			}
 		}

@@ -41,6 +41,9 @@ func (r *Run) Sender(node history.NodeID, client cluster.Client) *Sender {
 	return &Sender{Node: node, Client: client, run: r, log: r.Rec.Log(), process: r.Rec.Process()}
 }
 
+// SetWorkload says which of several workloads the sender belongs to.
+func (s *Sender) SetWorkload(number history.WorkloadNumber) { s.log.SetWorkload(number) }
+
 // Senders opens a client of each node, with dial or else as the cluster does, and returns the senders of each member. It only logs
 // those that can't be opened.
 func (r *Run) Senders(ctx context.Context, dial clients.Dialler, nodes []history.NodeID, purpose string) map[history.NodeID][]*Sender {

@@ -75,7 +75,7 @@ type news struct {
 	CPU     time.Duration // spent for the load
 	Pause   time.Duration // the longest one for garbage collection; only when done
 	Spent   storebudget.Spending
-	Clients clientUse // only when done
+	Clients clientUses // only when done
 }
 
 // Answer answers a question of the harness. It is for one caller at a time.

@@ -1,7 +1,6 @@
 package load
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -110,54 +109,4 @@ func (w *waitTally) congestedLatency(clients int) time.Duration {
 		return 2 * w.early[0]
 	}
 	return congestedFactor * w.usual
-}
-
-// clientUse is how the loads of a process have used their clients; see history.Meta.
-type clientUse struct {
-	Added                             int
-	Waited, Congested                 int64
-	Unsent, UnsentReads, UnsentWrites []int64
-	LimitedBy                         string
-	Capped                            bool
-}
-
-// clientUseOf may be called when the workers have ended.
-func clientUseOf(groups []*loadWorkers) (use clientUse) {
-	for _, group := range groups {
-		for _, l := range group.lanes {
-			w := &l.waits
-			use.Added += l.size - len(l.first)
-			use.LimitedBy = cmp.Or(use.LimitedBy, l.limitedBy)
-			use.Waited += w.waited
-			use.Unsent = addUp(use.Unsent, l.unsent, l.reads.unsent, l.writes.unsent)
-			use.UnsentReads, use.UnsentWrites = addUp(use.UnsentReads, l.reads.unsent), addUp(use.UnsentWrites, l.writes.unsent)
-			use.Capped = use.Capped || l.capped
-			saturated, known := group.governor.isSaturated()
-			if saturated || !known && w.isCongested(l.capped) {
-				use.Congested += w.waited - w.overdue
-			}
-		}
-	}
-	return use
-}
-
-func (u clientUse) addTo(m *history.Meta) {
-	m.AddedClients += u.Added
-	m.ClientsLimitedBy = cmp.Or(m.ClientsLimitedBy, u.LimitedBy)
-	m.ClientsCapped = m.ClientsCapped || u.Capped
-	m.Waited += u.Waited
-	m.Congested += u.Congested
-	m.Unsent = addUp(m.Unsent, u.Unsent)
-	m.UnsentReads, m.UnsentWrites = addUp(m.UnsentReads, u.UnsentReads), addUp(m.UnsentWrites, u.UnsentWrites)
-}
-
-// addUp adds counts to others, second by second.
-func addUp(all []int64, others ...[]int64) []int64 {
-	for _, more := range others {
-		all = append(all, make([]int64, max(0, len(more)-len(all)))...)
-		for second, n := range more {
-			all[second] += n
-		}
-	}
-	return all
 }

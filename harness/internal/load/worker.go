@@ -31,6 +31,9 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 	run := g.Run
 	rng := run.Plan.Seed.Stream("workload "+g.load.Workload.Name, g.number, place)
 	w := &worker{Sender: run.Sender(node, client), run: run, place: place, next: g.load.Workload.New(g.load.Params, place, g.shared, rng)}
+	if len(run.Plan.Loads) > 1 {
+		w.SetWorkload(history.WorkloadNumber(g.number + 1))
+	}
 	if run.Choices.GiveUp > 0 {
 		w.patience = run.Plan.Seed.Stream("patience", g.number, place)
 	}

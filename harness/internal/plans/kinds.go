@@ -19,7 +19,7 @@ func (p *Plan) list(texts []string) (err error) {
 	if p.Requests, err = history.ParseLines(texts); err != nil {
 		return fmt.Errorf("load.requests: %w", err)
 	}
-	p.Loads = nil
+	p.Loads, p.Meta.Workloads = nil, nil
 	p.Meta.Workload, p.Meta.Rate, p.Meta.Open, p.Meta.Clients = history.ListedRequests, 0, false, len(ByClient(p.Requests))
 	return nil
 }
@@ -41,7 +41,7 @@ func (p *Plan) follow(s *scenarios.Scenario) (err error) {
 	if p.choices.Program, err = program.ParseAll(s.Load.Program, s.Target.Nodes); err != nil {
 		return fmt.Errorf("load.program: %w", err)
 	}
-	p.Loads, p.Warmup = nil, 0
+	p.Loads, p.Meta.Workloads, p.Warmup = nil, nil, 0
 	p.Meta.Workload, p.Meta.Rate, p.Meta.Open, p.Meta.Clients, p.Meta.MostClients = history.ProgramSteps, 0, false, 1, 0
 	return nil
 }

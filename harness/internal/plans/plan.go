@@ -108,13 +108,26 @@ func (l Load) mostClients(allowed int) int {
 	return max(l.Clients, min(allowed, int(fitting)))
 }
 
-// countClients notes how many clients the loads have together.
-func (p *Plan) countClients() {
-	p.Meta.Clients, p.Meta.MostClients = 0, 0
+// describeLoads notes how many clients the loads have together, and describes each load if there are several.
+func (p *Plan) describeLoads() {
+	p.Meta.Clients, p.Meta.MostClients, p.Meta.Workloads = 0, 0, nil
 	for _, l := range p.Loads {
 		p.Meta.Clients += l.Clients
 		p.Meta.MostClients += l.MostClients
+		if len(p.Loads) > 1 {
+			p.Meta.Workloads = append(p.Meta.Workloads, history.Workload{
+				Name: l.Workload.Name, Rate: l.meanRate(p.Duration), Open: IsOpen(l), Clients: l.Clients, MostClients: l.MostClients,
+			})
+		}
 	}
+}
+
+// meanRate is the load's average planned rate, if it is measured for so long.
+func (l Load) meanRate(duration time.Duration) float64 {
+	if len(l.Stages) == 0 {
+		return l.Rate
+	}
+	return workloads.Ramp{Rate: l.Rate, Stages: l.Stages}.Due(duration) / duration.Seconds()
 }
 
 // longRest is the shortest stage without requests that counts as a rest. Shorter ones leave enough of a run's phases to judge them as usual.

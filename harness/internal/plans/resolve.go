@@ -60,7 +60,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	plan.choices.Sites, plan.choices.GiveUp = s.Sites, s.Load.GiveUp
 	plan.Meta.Workload = strings.Join(s.Load.Workloads, "+")
 	plan.Meta.Failover = s.Load.Failover
-	plan.countClients()
+	plan.describeLoads()
 	if len(s.Load.Requests) > 0 {
 		if err := plan.list(s.Load.Requests); err != nil {
 			return plan, err
