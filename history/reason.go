@@ -18,6 +18,8 @@ const (
 	Corrupt           = "corrupt"
 	DeadlineExceeded  = "deadline exceeded"
 	Cancelled         = "cancelled"
+	// Withdrawn says that the request was waiting for another client when the load ended. Figures leave it out.
+	Withdrawn = "withdrawn at the end of the load"
 	// ConnectionLimit says that the run's other requests had used up the member's connections, so the error isn't the store's.
 	ConnectionLimit = "too many connections from Whitewater"
 )

@@ -54,3 +54,24 @@ func TestContentionIsNoError(t *testing.T) {
 		}
 	}
 }
+
+// Other tools record a swap that found another value as failed. Only an error that says more than that makes it an error.
+func TestALostSwapIsNoError(t *testing.T) {
+	for reason, want := range map[string]claims.Verdict{
+		"": claims.Met, "generation-mismatch": claims.Met, `[:bad-version "k"]`: claims.Met, "connection-refused": claims.Missed,
+	} {
+		for _, conflict := range conflicts {
+			h := steadyWrites(func(op *history.Op) bool {
+				if op.Node != "n1" {
+					op.Request, op.Result = conflict.Request, history.Result{Outcome: history.Fail, Error: reason}
+				}
+				return true
+			})
+			s := wantVerdict(t, h, "error_rate < 1%", want)
+			if lost := want == claims.Met; lost != (len(s.Errors) == 0) || lost != (len(s.conflictParts()) > 0) {
+				t.Errorf("with the reason %q, the errors are %v, and the conflicts %q", reason, s.Errors, s.conflictParts())
+			}
+			wantVerdict(t, h, "writes.rate >= 200/s", claims.Missed)
+		}
+	}
+}

@@ -160,7 +160,7 @@ func (s *Summary) accountForLoad(h *history.History) {
 	if h.Meta.LoadEnd == 0 || h.Meta.Workload == "" || h.Meta.Listed() || s.Counted {
 		return
 	}
-	sent := s.Latency.Count(latency.Filter{Outcomes: latency.Every})
+	sent := s.Latency.Count(latency.Filter{Outcomes: latency.Every}) + s.sent.withdrawn
 	gap := "no operation was measured: the load ended before its first one was sent"
 	if h.Meta.Total > 0 {
 		gap = fmt.Sprintf("the load ended after %s, with only %s of its %s operations: raise --duration, or lower --total",

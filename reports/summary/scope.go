@@ -32,13 +32,20 @@ type sentTally struct {
 	largestKey string // of the largest probe
 	valueBytes int    // of the load's largest value
 	watches    int    // of the load
+	withdrawn  int64  // operations; see history.Withdrawn
 }
 
 func (t *sentTally) add(op *history.Op) {
 	switch op.Stage {
 	case history.Load:
 		t.valueBytes = max(t.valueBytes, largestValue(&op.Request))
+		if op.Result.Error == history.Withdrawn {
+			t.withdrawn++
+		}
 	case history.Probe:
+		if op.Request.Kind == history.Revoke { // a client has released its lock after the load
+			return
+		}
 		if t.added.Probes++; len(op.Request.Value) > t.added.LargestBytes {
 			t.added.LargestBytes, t.largestKey = len(op.Request.Value), op.Request.Key
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // Yield says how much of the answered load was real work. A store needs less time for a conflict or for an absent key.
@@ -18,11 +19,16 @@ type Yield struct {
 	Retries     int64 `json:"retries"`
 	Reads       int64 `json:"reads"`
 	AbsentReads int64 `json:"absent_reads"`
+
+	unconfirmed int64 // conflicts that an imported history only records as failures
 }
 
 func (y *Yield) add(op *history.Op) {
 	req, res := &op.Request, &op.Result
 	switch conditional := req.Kind == history.CAS || len(req.If) > 0; {
+	case latency.IsLostSwap(op):
+		y.Conflicts++
+		y.unconfirmed++
 	case res.Outcome != history.OK:
 	case req.Kind == history.Get || req.Kind == history.Range:
 		if y.Reads++; len(res.KVs) == 0 && res.Count == 0 {
@@ -60,12 +66,17 @@ func (s *Summary) yieldWarnings() (warnings []string) {
 	return warnings
 }
 
-// conflictParts leaves out runs with faults: their workloads seek conflicts, to test them. It always shows aborts, which lower the latencies.
+// conflictParts leaves out runs with faults: their workloads seek conflicts, to test them. It always shows aborts, which lower the latencies,
+// and the failed swaps of an imported history.
 func (s *Summary) conflictParts() []string {
 	y := s.Yield
 	if y.Aborted > 0 {
 		return []string{fmt.Sprintf("%s conditional writes succeeded, and %s were aborted, which may take only a read",
 			claims.Thousands(y.Commits), claims.Thousands(y.Aborted))}
+	}
+	if y.unconfirmed > 0 {
+		return []string{fmt.Sprintf("%s conditional writes succeeded, and %s failed, which count as conflicts and not as errors",
+			claims.Thousands(y.Commits), claims.Thousands(y.Conflicts))}
 	}
 	if y.Conflicts == 0 || y.Retries == 0 && (len(s.Faults) > 0 || s.Meta.Clients == 0) {
 		return nil

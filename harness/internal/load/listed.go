@@ -84,6 +84,8 @@ func (l *listed) Send(ctx context.Context) {
 
 // sendAs sends the lines of a client, each when it is due and the one before it has returned. It returns how many it has sent.
 func (l *listed) sendAs(ctx context.Context, c listedClient) int {
+	requests, cancel := requestsOf(ctx)
+	defer cancel()
 	for i, line := range c.lines {
 		if l.Until(ctx, l.LoadStart+line.At) != nil || l.Rec.Now() >= l.End {
 			return i
@@ -97,7 +99,7 @@ func (l *listed) sendAs(ctx context.Context, c listedClient) int {
 			_ = l.Until(ctx, l.Rec.Now()+min(time.Duration(line.Request.Wait), l.End-l.Rec.Now()))
 		default:
 			l.Limiter.Wait(ctx)
-			c.senders[line.Node].Now(ctx, history.Load, line.Request)
+			c.senders[line.Node].Now(requests, history.Load, line.Request)
 		}
 	}
 	return len(c.lines)

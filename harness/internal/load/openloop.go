@@ -56,6 +56,7 @@ type turn struct {
 	waited  bool // it was due before a worker was free
 	overdue bool // it was already late when the workers ran out, because this process was held up
 	clients int  // how many workers were active
+	rests   bool // the worker gets no operation now, but may get one later
 }
 
 // startOpenLoop starts the workers of a load that has a pace.
@@ -99,10 +100,12 @@ func (l *lane) start(ctx context.Context, w *worker) {
 		w.Renew()
 	}
 	l.working.Go(func() {
-		w.limits = &timeouts{parent: ctx, limit: w.run.Plan.Timeout}
-		defer w.limits.close()
+		defer w.prepare(ctx)()
 		for more && l.carryOut(ctx, w, &next) {
 			next, more = l.next(w, next)
+		}
+		if !next.rests {
+			w.leave()
 		}
 		if !more && w == l.first[0] { // the load lasts until the next operation would be due, or its rate would seem higher than it is
 			_ = w.run.Until(ctx, l.until)
@@ -122,7 +125,7 @@ func (l *lane) next(w *worker, last turn) (turn, bool) {
 	needless := w.place >= l.group.load.Clients && l.free >= len(l.first)
 	if needless || l.active() > l.allowed() && w != l.first[0] {
 		l.resting = append(l.resting, w)
-		return turn{}, false
+		return turn{rests: true}, false
 	}
 	return l.take()
 }

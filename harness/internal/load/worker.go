@@ -24,6 +24,9 @@ type worker struct {
 	// pausedUntil is the end of the last pause that its generator asked for. No operation is due before that.
 	pausedUntil time.Duration
 	unobserved  bool // its lane has yet to see its last operation
+
+	end           loadEnd
+	blockingLease int64 // other clients may be waiting for its keys to disappear; 0 = none
 }
 
 // newWorker returns the worker with this place among all clients of the load.
@@ -34,6 +37,7 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 	if len(run.Plan.Loads) > 1 {
 		w.SetWorkload(history.WorkloadNumber(g.number + 1))
 	}
+	w.end = g.end
 	if run.Choices.GiveUp > 0 {
 		w.patience = run.Plan.Seed.Stream("patience", g.number, place)
 	}
@@ -42,8 +46,8 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 
 // closedLoop sends the next operation when the last one has returned. take counts down a load's total, of which the warm-up isn't a part.
 func (w *worker) closedLoop(ctx context.Context, take func() bool) {
-	w.limits = &timeouts{parent: ctx, limit: w.run.Plan.Timeout}
-	defer w.limits.close()
+	defer w.prepare(ctx)()
+	defer w.leave()
 	for ctx.Err() == nil && w.run.Rec.Now() < w.run.LoadEnd() {
 		if _, shut := w.run.Gates.Since(w.Node); shut {
 			if w.run.Until(ctx, w.run.Rec.Now()+gateLook) != nil {
@@ -106,7 +110,12 @@ func (w *worker) load(due time.Duration, request history.Request) {
 	if due < w.run.LoadStart {
 		stage = history.Warmup
 	}
-	w.Do(ctx, stage, due, req)
+	if awaitsCandidate(req) {
+		w.doUntilEnd(ctx, stage, due, req)
+	} else {
+		w.Do(ctx, stage, due, req)
+	}
+	w.trackLease()
 	w.finishOperation(ctx)
 	w.limits.done()
 	w.run.Overtime.Count(&w.Last)

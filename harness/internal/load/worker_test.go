@@ -40,7 +40,7 @@ func TestShutGate(t *testing.T) {
 	run := live.New(&cluster.Cluster{}, plans.Plan{Timeout: time.Minute}, rec, nil)
 	run.End = time.Hour
 	client := &busy{called: make(chan struct{}), released: make(chan struct{})}
-	w := &worker{run: run, Sender: run.Sender("n1", client),
+	w := &worker{run: run, end: newLoadEnd(), Sender: run.Sender("n1", client),
 		next: func(history.Op) (history.Request, bool) { return history.Request{Key: "k"}, true }}
 
 	send := func(pace workloads.Pace) {
@@ -94,7 +94,7 @@ func TestClosedLoopWaitsWhenRefused(t *testing.T) {
 		run.Plan.Timeout = time.Second
 		client := &refusing{}
 		next := func(history.Op) (history.Request, bool) { return history.Request{Kind: history.Get, Key: "k"}, true }
-		w := &worker{run: run, Sender: run.Sender("n1", client), next: workloads.Generator(next)}
+		w := &worker{run: run, end: newLoadEnd(), Sender: run.Sender("n1", client), next: workloads.Generator(next)}
 		w.closedLoop(t.Context(), func() bool { return true })
 		if want := int(run.End / refusedWait); client.asked != want {
 			t.Errorf("asked %d times in two seconds; want %d", client.asked, want)

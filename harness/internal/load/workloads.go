@@ -43,6 +43,7 @@ type loadWorkers struct {
 	shared  any       // see workloads.Workload.Share
 	workers []*worker // that it starts with
 	lanes   []*lane   // of an open loop
+	end     loadEnd
 }
 
 // Traits implements Kind.
@@ -60,7 +61,7 @@ func (k *Workloads) Open(ctx, _ context.Context) error {
 		return err
 	}
 	for i, load := range k.Plan.Loads {
-		group := &loadWorkers{Workloads: k, load: load, number: i}
+		group := &loadWorkers{Workloads: k, load: load, number: i, end: newLoadEnd()}
 		k.groups = append(k.groups, group)
 		if err := k.openClients(ctx, group); err != nil {
 			return err
