@@ -156,7 +156,7 @@ func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	}
 	j := c.measure(c.narrow(f))
 	quantity = m.Unit.Quantity(j.Value)
-	quantity.AtLeast = j.AtLeast
+	quantity.AtLeast, quantity.AtMost = j.AtLeast, j.AtMost
 	// A high percentile of a few faults is just their maximum.
 	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && m.Quantile < 1 && float64(j.N)*(1-m.Quantile) < .999
 	meaningless := j.unsupported || j.AtLeast && m.Unit == Duration && j.Value < float64(LeastBound)

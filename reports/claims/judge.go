@@ -37,6 +37,7 @@ type Judged struct {
 	Verdict     Verdict
 	Value       float64 // in the claim's unit; NaN if there is none
 	AtLeast     bool    // the value is a lower bound: operations that were never answered reach it
+	AtMost      bool    // the value is an upper bound, such as a time between two polls
 	Lo, Hi      float64 // the confidence interval; both the value where the run says it exactly; Hi is +Inf without a bound
 	Confidence  float64 // 0.95; 1 where the run says it exactly
 	N           int64   // operations, or faults, or seconds, that it rests on

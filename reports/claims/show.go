@@ -28,15 +28,12 @@ func (c Claim) Show(v float64) string {
 	return c.Unit.Quantity(v).String()
 }
 
-// ShowValue writes the value: "4.6 ms", or "≥ 4.6 ms" where it is a lower bound.
+// ShowValue writes the value: "4.6 ms", or "≥ 4.6 ms" or "≤ 4.6 ms" where it is only a bound.
 func (j Judged) ShowValue() string {
-	if j.unsupported {
+	if j.unsupported || math.IsNaN(j.Value) {
 		return NoFigure
 	}
-	if j.AtLeast && !math.IsNaN(j.Value) {
-		return "≥ " + j.Show(j.Value)
-	}
-	return j.Show(j.Value)
+	return units.BoundMark(j.AtLeast, j.AtMost) + j.Show(j.Value)
 }
 
 // Interval is the confidence interval in words, "4.3 ms – 5.0 ms", and "" where the value is exact or there is none.

@@ -43,7 +43,7 @@ type axisChart struct {
 type axisPoint struct {
 	Class, Title    string
 	X, Y, Low, High float64
-	AtLeast         bool
+	Bound           bool
 }
 
 // plotAlongAxis plots metrics along the axis with the most values. It returns nil if there are not two groups to compare.
@@ -107,7 +107,7 @@ func (p *axisPlots) chart(t figures.Table, metric string) axisChart {
 			}
 			at := slices.Index(p.values, g.Value(p.Axis))
 			point := axisPoint{
-				Class: seriesClass(n), Title: g.Name + ": " + spread.ShowMedian(), AtLeast: spread.Median.AtLeast,
+				Class: seriesClass(n), Title: g.Name + ": " + spread.ShowMedian(), Bound: spread.Median.AtLeast || spread.Median.AtMost,
 				X: tenth(p.x(at) + offset), Y: y(spread.Median), Low: y(spread.Min), High: y(spread.Max),
 			}
 			chart.Points = append(chart.Points, point)

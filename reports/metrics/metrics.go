@@ -155,12 +155,14 @@ func (e *exposition) run(s *summary.Summary) {
 }
 
 func (e *exposition) figures(f summary.Figures) {
-	e.family("whitewater_metric", "gauge", "", "Every metric, by the name that claims use. With bound=lower, the true value may be higher.")
+	e.family("whitewater_metric", "gauge", "", "Every metric, by the name that claims use. With bound=lower, the true value may be higher, and with bound=upper, lower.")
 	for _, name := range slices.Sorted(maps.Keys(f.Metrics)) {
 		c, _ := claims.ParseName(name) // the names are canonical
 		labels := []string{"name", name, "unit", string(c.Unit.Quantity(0).Unit)}
 		if slices.Contains(f.LowerBounds, name) {
 			labels = append(labels, "bound", "lower")
+		} else if slices.Contains(f.UpperBounds, name) {
+			labels = append(labels, "bound", "upper")
 		}
 		e.sample("whitewater_metric", f.Metrics[name], labels...)
 	}

@@ -18,26 +18,36 @@ const FiguresFile = "metrics.json"
 type Figures struct {
 	Metrics     map[string]float64 `json:"metrics,omitempty"`
 	LowerBounds []string           `json:"lower_bounds,omitempty"` // the metrics whose true values may be higher
+	UpperBounds []string           `json:"upper_bounds,omitempty"` // the metrics whose true values may be lower
 }
 
 // FiguresOf returns all figures of a run, with nine significant digits.
 func FiguresOf(s *Summary) (f Figures) {
 	for _, name := range slices.Sorted(maps.Keys(s.figures)) {
 		quantity := s.figures[name]
-		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(quantity.Value, 'g', 9, 64), 64) // it is a number
-		f.add(name, rounded, quantity.AtLeast)
+		quantity.Value, _ = strconv.ParseFloat(strconv.FormatFloat(quantity.Value, 'g', 9, 64), 64) // it is a number
+		f.add(name, quantity)
 	}
 	return f
 }
 
-func (f *Figures) add(name string, value float64, atLeast bool) {
+func (f *Figures) add(name string, quantity units.Quantity) {
 	if f.Metrics == nil {
 		f.Metrics = map[string]float64{}
 	}
-	f.Metrics[name] = value
-	if atLeast && !slices.Contains(f.LowerBounds, name) {
+	f.Metrics[name] = quantity.Value
+	if quantity.AtLeast && !slices.Contains(f.LowerBounds, name) {
 		f.LowerBounds = append(f.LowerBounds, name)
 	}
+	if quantity.AtMost && !slices.Contains(f.UpperBounds, name) {
+		f.UpperBounds = append(f.UpperBounds, name)
+	}
+}
+
+// lookUp returns the figure with a canonical name, without its unit.
+func (f Figures) lookUp(name string) (units.Quantity, bool) {
+	value, known := f.Metrics[name]
+	return units.Quantity{Value: value, AtLeast: slices.Contains(f.LowerBounds, name), AtMost: slices.Contains(f.UpperBounds, name)}, known
 }
 
 // mainFigures returns the claimed figures, and those of the whole load that no other field of verdict.json has.
@@ -50,8 +60,8 @@ func (d Document) mainFigures() (main Figures) {
 		}
 	}
 	for _, name := range names {
-		if value, known := d.Metrics[name]; known {
-			main.add(name, value, slices.Contains(d.LowerBounds, name))
+		if quantity, known := d.lookUp(name); known {
+			main.add(name, quantity)
 		}
 	}
 	return main
@@ -66,9 +76,8 @@ func (d Document) Measure(name string) (units.Quantity, bool) {
 	if _, known := d.Metrics[c.Name()]; !known && c.Phase == latency.Quiet && d.FaultCount() == 0 {
 		c.Phase = latency.All
 	}
-	quantity := c.Unit.Quantity(0)
-	value, known := d.Metrics[c.Name()]
-	quantity.Value, quantity.AtLeast = value, slices.Contains(d.LowerBounds, c.Name())
+	quantity, known := d.lookUp(c.Name())
+	quantity.Unit = c.Unit.Quantity(0).Unit
 	if !known && !c.Partial() && !d.Untimed {
 		quantity.Value, quantity.AtLeast, known = d.derive(c)
 	}

@@ -102,6 +102,7 @@ type ClaimLine struct {
 	Result     string   `json:"result"`
 	Value      *float64 `json:"value"`
 	AtLeast    bool     `json:"at_least,omitempty"` // the value is a lower bound: unanswered operations reach it
+	AtMost     bool     `json:"at_most,omitempty"`  // the value is an upper bound
 	Lo         *float64 `json:"lo"`
 	Hi         *float64 `json:"hi"` // null beside a lo: there is no upper bound
 	Confidence float64  `json:"confidence"`
@@ -252,7 +253,8 @@ func (s *Summary) Document() Document {
 			scale = 1e-9
 		}
 		d.Claims = append(d.Claims, ClaimLine{
-			Expr: c.Expr, Phase: c.Phase, Result: c.Verdict.String(), Value: number(c.Value, scale), AtLeast: c.AtLeast, Lo: number(c.Lo, scale),
+			Expr: c.Expr, Phase: c.Phase, Result: c.Verdict.String(), Value: number(c.Value, scale), Lo: number(c.Lo, scale),
+			AtLeast: c.AtLeast, AtMost: c.AtMost,
 			Hi: number(c.Hi, scale), Confidence: c.Confidence, N: c.N, Detail: Clip(c.Why, 200), File: c.File, Line: c.Line,
 		})
 	}

@@ -90,6 +90,7 @@ type spreadLine struct {
 	Min     float64    `json:"min"`
 	Max     float64    `json:"max"`
 	AtLeast []string   `json:"at_least,omitempty"` // which of these three are lower bounds
+	AtMost  []string   `json:"at_most,omitempty"`  // which are upper bounds
 	Values  []*float64 `json:"values"`             // one for each run; null = not measured
 }
 
@@ -100,7 +101,7 @@ func (m *measurements) lines() (lines []groupLine) {
 			if spread := g.Spread(name); spread.Measured > 0 {
 				line.Metrics[name] = spreadLine{
 					Unit: spread.Median.Unit, Median: spread.Median.Value, Min: spread.Min.Value, Max: spread.Max.Value,
-					AtLeast: lowerBounds(spread), Values: valuesOf(g, name),
+					AtLeast: lowerBounds(spread), AtMost: upperBounds(spread), Values: valuesOf(g, name),
 				}
 			}
 		}
@@ -117,6 +118,18 @@ func lowerBounds(spread figures.Spread) []string {
 		return []string{"median", "max"}
 	case spread.Max.AtLeast:
 		return []string{"max"}
+	}
+	return nil
+}
+
+func upperBounds(spread figures.Spread) []string {
+	switch {
+	case spread.Max.AtMost:
+		return []string{"median", "min", "max"}
+	case spread.Median.AtMost:
+		return []string{"median", "min"}
+	case spread.Min.AtMost:
+		return []string{"min"}
 	}
 	return nil
 }

@@ -32,7 +32,11 @@ func (g Group) Spread(name string) Spread {
 	for i := 1; i < n; i++ {
 		values[i].AtLeast = values[i].AtLeast || values[i-1].AtLeast
 	}
+	for i := n - 2; i >= 0; i-- { // likewise, all ranks below an upper bound are upper bounds
+		values[i].AtMost = values[i].AtMost || values[i+1].AtMost
+	}
 	median := values[n/2]
+	median.AtMost = values[(n-1)/2].AtMost
 	median.Value = (values[(n-1)/2].Value + median.Value) / 2
 	return Spread{Median: median, Min: values[0], Max: values[n-1], Measured: n, Runs: len(g.Runs)}
 }

@@ -25,13 +25,14 @@ const (
 type Quantity struct {
 	Unit    Unit
 	Value   float64
-	AtLeast bool // the value is a lower bound
+	AtLeast bool // the true value may be higher
+	AtMost  bool // the true value may be lower
 }
 
-// String writes the quantity for a reader: "4.6 ms", "2,400/s", "≥ 5.00 s".
+// String writes the quantity for a reader: "4.6 ms", "2,400/s", "≥ 5.00 s", "≤ 1.20 s".
 func (q Quantity) String() string {
-	if q.AtLeast {
-		return "≥ " + Quantity{Unit: q.Unit, Value: q.Value}.String()
+	if mark := BoundMark(q.AtLeast, q.AtMost); mark != "" {
+		return mark + Quantity{Unit: q.Unit, Value: q.Value}.String()
 	}
 	switch q.Unit {
 	case Time:
@@ -50,6 +51,19 @@ func (q Quantity) String() string {
 		return Thousands(int64(math.Round(q.Value)))
 	}
 	return strconv.FormatFloat(q.Value, 'g', 4, 64)
+}
+
+// BoundMark returns what stands before a value that is only a lower bound, only an upper one, or an estimate between two bounds.
+func BoundMark(atLeast, atMost bool) string {
+	switch {
+	case atLeast && atMost:
+		return "≈ "
+	case atLeast:
+		return "≥ "
+	case atMost:
+		return "≤ "
+	}
+	return ""
 }
 
 // Describe returns what a quantity of the unit is called, and examples.
