@@ -54,9 +54,31 @@ func (s *Scenario) dataComplaints() (all []complaint) {
 // sizeList is one or more sizes, separated by commas.
 type sizeList []units.Size
 
-func sizes(to *[]units.Size) quantity {
-	return quantity{(*sizeList)(to), "sizes", `^[0-9a-zA-Z., ]*$`, true}
+// severalSizes is a list of sizes, or one text that has them all.
+type severalSizes struct {
+	quantity
+	all *[]units.Size
 }
+
+func sizes(to *[]units.Size) severalSizes {
+	return severalSizes{quantity{(*sizeList)(to), "size", `^[0-9a-zA-Z., ]*$`, true}, to}
+}
+
+func (v severalSizes) read(p *parser, n *yaml.Node) {
+	var all []units.Size
+	for _, item := range itemsOf(n) {
+		v.quantity.read(p, resolve(item))
+		all = append(all, *v.all...)
+	}
+	*v.all = all
+}
+
+func (v severalSizes) schema() schema {
+	one := v.quantity.schema()
+	return schema{"anyOf": []schema{one, {"type": "array", "items": one}}}
+}
+
+func (v severalSizes) form() string { return "sizes" }
 
 func (l *sizeList) Set(text string) error {
 	*l = nil

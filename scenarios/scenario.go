@@ -107,6 +107,7 @@ type Load struct {
 	FillVersions   int           // how often each was written; 0 = once
 	TTL            time.Duration // time to live of leases
 	Hold           time.Duration // average time for which a lock or leadership is held
+	Locks          int           // for which the clients of the workload lock compete; 0 = one for every three clients
 	Limit          int           // maximum number of pairs that a range returns; 0 = the workload's default
 	RWRatio        float64       // reads per write in benchmarks that mix them; 0 = the workload's default
 	TxnOps         int           // operations per transaction in a benchmark; 0 = the workload's default
@@ -115,6 +116,8 @@ type Load struct {
 	Events         int           // on which each watcher of the workload watch-get catches up; 0 = the workload's default
 	TxnReadPercent int           // share of a software transaction's keys that it only reads
 	FirstPage      bool          // a benchmark's ranges ask for all of its keys, and get the first Limit of them
+	CountOnly      bool          // a benchmark's ranges only return the number of their keys
+	KeysOnly       bool          // a benchmark's ranges return no values
 }
 
 // MixChange replaces the mix at a time after the start of the load.

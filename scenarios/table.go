@@ -110,6 +110,8 @@ func loadTable(l *Load, n Names) object {
 		{"fill-versions", "number of times each preloaded object is written, so that compaction has old versions to remove; default: 1", optional{integer(&l.FillVersions), l.FillVersions > 0}},
 		{"ttl", "time to live of leases; 0 = the workload's default", duration(&l.TTL)},
 		{"hold", "average time for which a lock or leadership is held; 0 = the workload's default", duration(&l.Hold)},
+		{"locks", "number of locks among which the lock workload divides its clients; default: one for every three clients",
+			optional{integer(&l.Locks), l.Locks > 0}},
 		{"limit", "maximum number of keys that a range returns; 0 = the workload's default", integer(&l.Limit)},
 		{"rw-ratio", "number of reads per write in benchmarks that mix them; 0 = the workload's default", ratio(&l.RWRatio)},
 		{"txn-ops", "number of operations per transaction in benchmarks, and the maximum number in append and wr; 0 = the workload's default", integer(&l.TxnOps)},
@@ -123,6 +125,8 @@ func loadTable(l *Load, n Names) object {
 			optional{number(percentLeft{&l.TxnReadPercent}), l.TxnReadPercent > 0}},
 		{"first-page", "make each range request of a benchmark cover all keys, so that the limit truncates the result",
 			optional{boolean{&l.FirstPage}, l.FirstPage}},
+		{"count-only", "make a benchmark's range requests return only the number of keys", optional{boolean{&l.CountOnly}, l.CountOnly}},
+		{"keys-only", "make a benchmark's range requests return keys without their values", optional{boolean{&l.KeysOnly}, l.KeysOnly}},
 	}
 }
 

@@ -38,14 +38,14 @@ var (
 	Ranges = bench(Workload{
 		Name: "ranges", Doc: "range reads that return as many keys as the limit allows", Setup: populate,
 		Requests: requests{always: {history.Range}},
-		Settings: keySettings(consistencySetting, firstPageSetting),
+		Settings: keySettings(consistencySetting, firstPageSetting, countOnlySetting, keysOnlySetting),
 		Params:   Params{RangeLimit: 10, KeySpace: 1000},
 	}, func(g *benchmark) history.Request { return g.withConsistency(g.span()) })
 
 	TxnMixed = bench(Workload{
 		Name: "txn-mixed", Doc: "transactions of one range or one put, in the ratio rw-ratio", Setup: populate,
 		Requests: requests{always: {history.Txn}},
-		Settings: keySettings(consistencySetting, firstPageSetting),
+		Settings: keySettings(consistencySetting, firstPageSetting, countOnlySetting, keysOnlySetting),
 		Params:   Params{RangeLimit: 10, KeySpace: 1000, RWRatio: 1},
 	}, func(g *benchmark) history.Request {
 		if g.rng.Float64() < g.RWRatio/(1+g.RWRatio) {
@@ -84,7 +84,7 @@ var (
 	Pages = bench(Workload{
 		Name: "pages", Doc: "paginated lists of all keys, each at a single revision", Setup: populate,
 		Requests: requests{always: {history.Range}},
-		Settings: []string{keySizeSetting, valSizeSetting, keySpaceSetting, consistencySetting},
+		Settings: []string{keySizeSetting, valSizeSetting, keySpaceSetting, consistencySetting, keysOnlySetting},
 		Params:   Params{RangeLimit: 100, KeySpace: 1000},
 	}, (*benchmark).nextPage)
 
@@ -257,9 +257,12 @@ func (g *benchmark) puts() (all []history.Request) {
 	return all
 }
 
+// span returns the range of the workloads ranges and txn-mixed.
 func (g *benchmark) span() history.Request {
 	if g.FirstPage {
-		return g.page(g.benchKey(g.first), g.RangeLimit)
+		req := g.page(g.benchKey(g.first), g.RangeLimit)
+		req.CountOnly = g.CountOnly
+		return req
 	}
 	n, end := g.number(), g.size
 	if g.Parts == 0 {
@@ -267,12 +270,13 @@ func (g *benchmark) span() history.Request {
 	}
 	return history.Request{
 		Kind: history.Range, Key: g.benchKey(g.first + n), End: g.benchKey(g.first + min(n+int(g.RangeLimit), end)), Limit: g.RangeLimit,
+		CountOnly: g.CountOnly, KeysOnly: g.KeysOnly,
 	}
 }
 
 // page asks for all keys from one on. etcd counts them all, however few the limit lets it return.
 func (g *benchmark) page(from string, limit int64) history.Request {
-	return history.Request{Kind: history.Range, Key: from, End: g.benchKey(g.first + g.size), Limit: limit}
+	return history.Request{Kind: history.Range, Key: from, End: g.benchKey(g.first + g.size), Limit: limit, KeysOnly: g.KeysOnly}
 }
 
 // nextPage continues a list as Kubernetes does, or begins a new one.

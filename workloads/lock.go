@@ -22,9 +22,10 @@ var Lock = Workload{
 		"outlast": {history.KeepAlive},
 		"persist": {history.KeepAlive, history.Range},
 	},
+	Settings: []string{locksSetting},
 	New: func(p Params, worker int, _ any, rng *rand.Rand) Generator {
 		g := newLocker(p, worker, rng)
-		g.name = fmt.Sprintf("lock/%d", group(worker, 3))
+		g.name = fmt.Sprintf("lock/%d", p.lockOf(worker))
 		mix := p.chooser()
 		g.inside = func(history.Op) history.Request {
 			if (p.Uses("outlast") || p.Uses("persist")) && mix.pick(rng) != "release" {
@@ -34,6 +35,14 @@ var Lock = Workload{
 		}
 		return g.next
 	},
+}
+
+// lockOf returns the number of the lock for which a worker competes. Consecutive workers share one; see group.
+func (p Params) lockOf(worker int) int {
+	if p.Locks == 0 {
+		return group(worker, 3)
+	}
+	return worker * p.Locks / p.Workers
 }
 
 // LockSet reads and writes a set under a lock. This is unsafe by design: if a client is delayed for longer than its

@@ -39,6 +39,9 @@ const (
 	watchersSetting     = "load.watchers"
 	distributionSetting = "load.keys.distribution"
 	firstPageSetting    = "load.first-page"
+	countOnlySetting    = "load.count-only"
+	keysOnlySetting     = "load.keys-only"
+	locksSetting        = "load.locks"
 	writePercentSetting = "load.txn-wr-percent"
 )
 

@@ -74,29 +74,31 @@ func Find(name string) (Workload, error) {
 
 // Params are the settings of workloads. Zero fields mean the workload's default, which Defaults fills in.
 type Params struct {
-	Run            string // makes values unique between runs
-	Workers        int
-	Nodes          int
-	Keys           int            // keys in use at a time
-	OpsPerKey      int            // operations on a key before a new key replaces it; 0 = never
-	KeySize        int            // minimum size in bytes
-	ValSize        int            // minimum size in bytes
-	Mix            map[string]int // kind of operation to weight
-	Serializable   bool
-	TTL            int64         // time to live of leases, in seconds
-	Hold           time.Duration // average time for which a lock or leadership is held
-	RangeLimit     int64
-	Sequential     bool    // keys in order instead of at random (bench)
-	KeySpace       int     // number of distinct keys (bench)
-	RWRatio        float64 // reads per write (txn-mixed)
-	TxnOps         int     // operations per transaction (txn-put, stm)
-	TxnReadPercent int     // share of a transaction's keys that are only read (stm)
-	Distribution   string  // of the keys: "zipf" or "latest"; anything else is uniform (bench)
-	FirstPage      bool    // ranges ask for all keys, up to the limit (ranges, txn-mixed)
-	Compressible   bool    // values are filled up with one letter
-	Watchers       int     // on all members together; 0 = the watches of Workload.Watches on each member; negative = none (bench)
-	Streams        int     // that those watchers share; 0 = each has its own
-	Events         int     // that Setup makes for the watchers to catch up on (watch-get)
+	Run                 string // makes values unique between runs
+	Workers             int
+	Nodes               int
+	Keys                int            // keys in use at a time
+	OpsPerKey           int            // operations on a key before a new key replaces it; 0 = never
+	KeySize             int            // minimum size in bytes
+	ValSize             int            // minimum size in bytes
+	Mix                 map[string]int // kind of operation to weight
+	Serializable        bool
+	TTL                 int64         // time to live of leases, in seconds
+	Hold                time.Duration // average time for which a lock or leadership is held
+	Locks               int           // for which the workers compete; 0 = one for every three workers (lock)
+	RangeLimit          int64
+	CountOnly, KeysOnly bool    // ranges return only the number of their keys, or the keys without values (bench)
+	Sequential          bool    // keys in order instead of at random (bench)
+	KeySpace            int     // number of distinct keys (bench)
+	RWRatio             float64 // reads per write (txn-mixed)
+	TxnOps              int     // operations per transaction (txn-put, stm)
+	TxnReadPercent      int     // share of a transaction's keys that are only read (stm)
+	Distribution        string  // of the keys: "zipf" or "latest"; anything else is uniform (bench)
+	FirstPage           bool    // ranges ask for all keys, up to the limit (ranges, txn-mixed)
+	Compressible        bool    // values are filled up with one letter
+	Watchers            int     // on all members together; 0 = the watches of Workload.Watches on each member; negative = none (bench)
+	Streams             int     // that those watchers share; 0 = each has its own
+	Events              int     // that Setup makes for the watchers to catch up on (watch-get)
 	// CaughtUp reports whether they have done so; nil = they never will.
 	CaughtUp func() bool
 	// Part is the number of a load generator, from 0, if Parts of them share the load. Each uses keys of its own, so Keys and KeySpace are

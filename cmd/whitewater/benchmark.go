@@ -71,7 +71,7 @@ var withheldBenchmarkFlags = map[string][]string{
 	"Whitewater only uses the given endpoints, and --timeout limits each request":             {"dial-timeout", "auto-sync-interval"},
 	"on a cluster that Whitewater starts, the hashes check compares the members":              {"check-hashkv"},
 	"use --node-arg auto-compaction-retention=DURATION, or run with --nemesis compact":        {"compact-interval", "compact-index-delta"},
-	"ranges return their keys and values in one response; bench-pages lists in pages":         {"count-only", "keys-only", "stream", "paginate"},
+	"a range gets a single response; bench-pages lists in pages":                              {"stream", "paginate"},
 	"stm always uses repeatable reads without a lock, as etcd's benchmark does by default":    {"isolation", "stm-locker"},
 	"the watchers of a benchmark don't ask for previous values":                               {"prevkv"},
 }
@@ -164,6 +164,8 @@ func (b *benchmarkCommand) defaults(cmd *cobra.Command, l *scenarios.Load) {
 		l.Keys.Sequential = false
 	}
 	switch {
+	case len(b.keys) == 1 && (changed("count-only") || changed("keys-only")): // only ranges have those options
+		l.Workloads, l.Keys.Key, l.Keys.RangeEnd = []string{workloads.Ranges.Name}, b.keys[0], b.keys[0]+"\x00"
 	case len(b.keys) == 1:
 		l.Keys.Key = b.keys[0]
 	case len(b.keys) == 2 && changed("key-space-size") && !changed("endpoints"):

@@ -51,6 +51,7 @@ var trials = map[string]string{
 	"distribution": "zipf with --workload=puts", "txn-wr-percent": "50 with --workload=stm",
 	"maelstrom":    "$IN/none",
 	"compressible": "true", "first-page": "true with --workload=ranges",
+	"count-only": "true with --workload=ranges", "keys-only": "true with --workload=pages", "locks": "1 with --workload=lock",
 	"fill": "1MB", "fill-sizes": "512 with --fill=1MB", "fill-versions": "2 with --fill=1MB", "load": "s", "find-max": "true",
 	// Faults
 	"file-system": "xfs with --nemesis=power-loss", "nemesis": "kill", "overtime": "7s", "fault": "kill@1s+1s", "nemesis-interval": "7s with --nemesis=kill", "nemesis-hold": "1s with --nemesis=kill",

@@ -166,10 +166,18 @@ func (r *Runner) Apply(req *Request, s *scenarios.Scenario) error {
 			}
 		}
 	}
+	if req.Has("load.keys.live") && s.Load.Locks == 0 && keysAreLocks(s) {
+		s.Load.Locks, s.Load.Keys.Live = s.Load.Keys.Live, 0
+	}
 	if req.Adapt != nil {
 		req.Adapt(s)
 	}
 	return failure.Usage(wrong)
+}
+
+// keysAreLocks reports whether a scenario's locks are the only keys whose number --live-keys could mean.
+func keysAreLocks(s *scenarios.Scenario) bool {
+	return workloadSetting(s, "load.locks") == "" && workloadSetting(s, "load.keys.live") != ""
 }
 
 // findIneffective looks for changes that have no effect, and for such fields in the scenario as it was written. A file

@@ -85,6 +85,7 @@ var LoadFlags = []Flag{
 	{Name: "fill-versions", Path: "load.fill-versions"},
 	{Name: "ttl", Path: "load.ttl", needs: both(workloadSetting, wholeSeconds)},
 	{Name: "hold", Path: "load.hold", needs: workloadSetting},
+	{Name: "locks", Path: "load.locks", needs: both(workloadSetting, clientPerLock)},
 	{Name: "limit", Path: "load.limit", needs: workloadSetting},
 	{Name: "watchers", Path: "load.watchers", needs: workloadSetting},
 }
@@ -95,6 +96,8 @@ var BenchFlags = []Flag{
 	{Name: "txn-ops", Path: "load.txn-ops", needs: workloadSetting},
 	{Name: "txn-wr-percent", Path: "load.txn-wr-percent", needs: workloadSetting},
 	{Name: "first-page", Path: "load.first-page", needs: both(workloadSetting, ownKeys)},
+	{Name: "count-only", Path: "load.count-only", needs: workloadSetting},
+	{Name: "keys-only", Path: "load.keys-only", needs: both(workloadSetting, returnedKeys)},
 	{Name: "streams", Path: "load.streams", needs: both(workloadSetting, watching)},
 	{Name: "events", Path: "load.events", needs: workloadSetting},
 	{Name: "target-leader", Path: "load.target-leader"},

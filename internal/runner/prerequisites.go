@@ -126,6 +126,15 @@ func clientPerWorkload(s *scenarios.Scenario, _ string) string {
 	return when(s.Load.Clients.For(s.Target.Nodes) < needed, "each of the %d workloads needs its own client", needed)
 }
 
+func clientPerLock(s *scenarios.Scenario, _ string) string {
+	tooMany := s.Load.Locks > s.Load.Clients.For(s.Target.Nodes)
+	return when(tooMany, "a client uses one lock, so it needs at least --clients %d", s.Load.Locks)
+}
+
+func returnedKeys(s *scenarios.Scenario, _ string) string {
+	return when(s.Load.CountOnly, "with --count-only, ranges return no keys")
+}
+
 func clientPerConnection(s *scenarios.Scenario, _ string) string {
 	tooMany := s.Load.Conns > s.Load.Clients.For(s.Target.Nodes)
 	return when(tooMany, "a client uses one connection, so it needs at least --clients %d", s.Load.Conns)

@@ -32,13 +32,17 @@ type sentTally struct {
 	largestKey string // of the largest probe
 	valueBytes int    // of the load's largest value
 	watches    int    // of the load
-	withdrawn  int64  // operations; see history.Withdrawn
+	locks      lockTally
+	ranges     rangeTally
+	withdrawn  int64 // operations; see history.Withdrawn
 }
 
 func (t *sentTally) add(op *history.Op) {
 	switch op.Stage {
 	case history.Load:
 		t.valueBytes = max(t.valueBytes, largestValue(&op.Request))
+		t.locks.add(op)
+		t.ranges.add(&op.Request)
 		if op.Result.Error == history.Withdrawn {
 			t.withdrawn++
 		}
@@ -143,6 +147,7 @@ func (s *Summary) loadParts() []string {
 	if s.sent.valueBytes > 0 {
 		parts = append(parts, "values of up to "+units.Approximate(int64(s.sent.valueBytes)))
 	}
+	parts = slices.Concat(parts, s.sent.locks.parts(), s.sent.ranges.parts())
 	if n := s.sent.watches; n == 1 {
 		parts = append(parts, "1 watch")
 	} else if n > 1 {
@@ -243,6 +248,7 @@ type LoadLine struct {
 	MostClients  int              `json:"most_clients,omitempty"` // see history.Meta
 	AddedClients int              `json:"added_clients,omitempty"`
 	Failover     bool             `json:"failover,omitempty"`
+	Locks        int              `json:"locks,omitempty"`
 }
 
 // MemberLine is what one member's clients have measured.
@@ -269,7 +275,7 @@ func (d *Document) fillScope(s *Summary) {
 		d.Load = &LoadLine{
 			Workload: Clip(m.Workload, 200), Client: Clip(m.Client, 200), Consistency: Clip(m.Consistency, 20),
 			Clients: m.Clients, MostClients: m.MostClients, AddedClients: m.AddedClients, Failover: m.Failover,
-			Level: Clip(m.Level, 40), LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(),
+			Level: Clip(m.Level, 40), LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(), Locks: len(s.sent.locks.names),
 		}
 	}
 	if added := s.sent.added; added != (AddedLine{}) {

@@ -106,7 +106,7 @@ type oneRead struct {
 
 // Do implements cluster.Client.
 func (c oneRead) Do(ctx context.Context, req history.Request) history.Result {
-	c.read.Serializable = req.Serializable
+	c.read.Serializable, c.read.CountOnly, c.read.KeysOnly = req.Serializable, req.CountOnly, req.KeysOnly
 	res := c.Client.Do(ctx, c.read)
 	found := res.KVs
 	res.KVs = nil
