@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
 // The shapes of a partition.
@@ -16,7 +17,7 @@ const (
 	isolate          = "isolate"
 	majorityMinority = "majority-minority"
 	majoritiesRing   = "majorities-ring"
-	bridge           = "bridge"
+	bridge           = faultnames.Bridge
 	oneWay           = "one-way"
 	oneWayOut        = "one-way-out"
 	oneWayIn         = "one-way-in"

@@ -79,7 +79,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 		},
 		"writes only stop after the healing": {
 			faults: "fault 0 [2s 2s 4s 4s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{5 * sec, 8 * sec},
-			want: map[string][]string{"text": {"write_gap 3.01 s at 4.99 s"}},
+			want: map[string][]string{"text": {"write_gap 3.01 s @ 4.99 s"}},
 		},
 		"writes stop a second time": {
 			faults: "fault 0 [2s 2s 3s 3s] pause n1 nodes=(n1) took-effect", refused: [2]time.Duration{2 * sec, 3 * sec},
@@ -97,7 +97,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				h.Ops[199].Return, h.Ops[199].Result = 7*sec, history.Result{}
 				h.Ops = slices.Delete(h.Ops, 200, 699)
 			},
-			figures: map[string]string{"leader_gap": "1.00 s"},
+			figures: map[string]string{"leader_gap": "≤ 1.01 s"},
 			want:    map[string][]string{"text": {"≤ 5.00 s"}, "json": {`"resumed_at_least_s": 0`}},
 		},
 		"another tool's fault": {
@@ -120,17 +120,18 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			faults: "fault 0 [8s 11s 11s 11s] defrag leader nodes=(n1) took-effect", absent: []string{"≥"},
 		},
 		"a silent leader loses its term": {
-			faults: defrag,
+			faults: defrag, refused: [2]time.Duration{3 * sec, 6 * sec},
 			statuses: func(s *history.Status) {
 				if silent("running", 3, 6, "n1")(s); s.At >= 6*sec {
 					s.Term = 3
 				}
 			},
-			figures: map[string]string{"leader_gap": "3.00 s"},
+			figures: map[string]string{"leader_gap": "≤ 3.01 s"},
 		},
 		"a paused leader leads nobody": {
 			faults: "fault 0 [3s 3s 4s 4s] pause leader nodes=(n1) took-effect", statuses: silent("paused", 3, 4, "n1"),
-			figures: map[string]string{"leader_gap": "1.00 s"}, absent: []string{"majority"},
+			refused: [2]time.Duration{3 * sec, 4 * sec},
+			figures: map[string]string{"leader_gap": "≤ 1.01 s"}, absent: []string{"majority"},
 		},
 		"a majority is stopped": {
 			faults:  "fault 0 [4s 5s 11s 11s] stop n2,n3 nodes=(n2 n3) took-effect killed=(n2)",

@@ -60,7 +60,7 @@ func (j *Judged) addUpBiases(f Facts) {
 
 // leastHarm returns the value from which biases count. A time after a fault is shown as its upper bound, and has a lower one, too.
 func (j *Judged) leastHarm() float64 {
-	if j.Unit == Duration && j.Metric.Timeless {
+	if (j.Unit == Duration || j.Unit == Elections) && j.Metric.Timeless {
 		return j.Lo
 	}
 	return j.Value

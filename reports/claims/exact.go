@@ -48,32 +48,6 @@ func (j *Judged) checks(results []checker.Result) {
 	}
 }
 
-func (j *Judged) leaderGap(f Facts) {
-	j.span(f, f.LeaderGap, "the leaders were not observed")
-	if j.Value > 0 && f.LeaderPoll > 0 { // each of its ends was only seen at the next poll
-		j.Lo, j.Hi = max(0, j.Lo-float64(f.LeaderPoll)), j.Hi+float64(f.LeaderPoll)
-		j.spread = "the members are only asked for their leader every " + ShowDuration(f.LeaderPoll)
-	}
-	if j.Unit == Elections && !math.IsNaN(j.Value) {
-		if f.ElectionTimeout <= 0 {
-			j.Value, j.Lo, j.Hi = math.NaN(), math.NaN(), math.NaN()
-			j.unknown("the target's election timeout is not known")
-			return
-		}
-		timeout := float64(f.ElectionTimeout)
-		j.Value, j.Lo, j.Hi = j.Value/timeout, j.Lo/timeout, j.Hi/timeout
-	}
-}
-
-func (j *Judged) leaderChanges(f Facts) {
-	if f.LeaderChanges < 0 {
-		j.unknown("the leaders were not observed")
-		return
-	}
-	j.N = int64(f.LeaderChanges)
-	j.exactly(float64(f.LeaderChanges))
-}
-
 // lostWrites is a lower bound unless the checks rule out hidden losses: the final reads can't show the loss of a write that was overwritten.
 func (j *Judged) lostWrites(f Facts) {
 	at := slices.IndexFunc(f.Checks, func(r checker.Result) bool { return r.Checker == "durable" })

@@ -100,6 +100,7 @@ func (t faultTiming) measure(j *Judged, f Facts) {
 	upper, fault := t.statistic(j.Metric, trials, Recovery.upper)
 	j.exactly(upper)
 	j.Lo, j.Why = lower, fault
+	j.AtMost = !t.byClients && lower < upper && !math.IsInf(upper, 1)
 	j.spread = fmt.Sprintf(t.imprecise, fault, j.Show(lower))
 	if math.IsInf(upper, 1) {
 		j.Why, j.spread = fmt.Sprintf(t.never, fault), fmt.Sprintf(t.unfinished, fault)

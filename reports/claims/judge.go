@@ -70,8 +70,8 @@ type Facts struct {
 	Failovers       []Recovery
 	CatchUps        []Recovery // one for each member that a fault affected
 	LeaderChanges   int        // negative: leaders were not observed
-	LeaderGap       func(phase string) (longest time.Duration, ok bool)
-	LeaderPoll      time.Duration // how far apart the looks at the leader were
+	UnseenLeaders   int        // how many more there may have been between two polls
+	LeaderGap       func(phase string) (atMost time.Duration, ok bool)
 	Unavailable     func(phase string) (longest time.Duration, ok bool)
 	WriteGap        func(phase string) (longest time.Duration, ok bool)
 	WatchLag        *latency.Histogram
@@ -119,6 +119,10 @@ type Facts struct {
 	//
 	// Deprecated: Use Crowded.
 	Contention Contention
+	// LeaderPoll is ignored.
+	//
+	// Deprecated: Gaps has the lower bound of a time without a leader.
+	LeaderPoll time.Duration
 
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached
 }

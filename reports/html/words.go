@@ -221,7 +221,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"failing", "Not passed", "未通过"},
 	{"figures", "Figures", "数据"},
 	{"plots", "Along the axis", "沿轴变化"},
-	{"plots lead", "Dots are medians, and whiskers show the range. A hollow dot is a lower bound. Values of the axis are evenly spaced.", "圆点是中位数，须线表示范围。空心圆点表示下界。轴上的取值等距排列。"},
+	{"plots lead", "Dots are medians, and whiskers show the range. A hollow dot is only a bound. Values of the axis are evenly spaced.", "圆点是中位数，须线表示范围。空心圆点表示上界或下界。轴上的取值等距排列。"},
 	{"overlay lead", "Latencies of the whole load, from the planned start, pooled over all seeds. An operation without a response counts with the time that its client waited. Each step to the right is ten times rarer.", "整个负载的延迟，从计划开始时刻计算，合并了所有种子。没有得到应答的操作，按客户端等待的时间计算。每向右一格，概率是前一格的十分之一。"},
 	{"cells", "cells", "单元"},
 	{"all cells", "Cells", "单元"},

@@ -20,7 +20,7 @@ type CatchUp struct {
 
 // String returns the time and the member for a table: "2.1 s (n3)".
 func (c CatchUp) String() string {
-	return fmt.Sprintf("%s (%s)", ShowBounds(c.AtLeast, c.Took), c.Node)
+	return fmt.Sprintf("%s (%s)", showPolled(c.AtLeast, c.Took), c.Node)
 }
 
 // ShowBounds returns the upper bound of a time, or the lower one if there is no other. The upper bound is marked as such if the true time
@@ -33,6 +33,14 @@ func ShowBounds(atLeast, atMost time.Duration) string {
 		return "≤ " + claims.ShowDuration(atMost)
 	}
 	return claims.ShowDuration(atMost)
+}
+
+// showPolled is ShowBounds for a time that comes from polls, which is always marked.
+func showPolled(atLeast, atMost time.Duration) string {
+	if atLeast < atMost {
+		return "≤ " + claims.ShowDuration(atMost)
+	}
+	return ShowBounds(atLeast, atMost)
 }
 
 // slowestOf returns the longest of some catch-up times, or the zero value.
@@ -64,7 +72,7 @@ const pollMargin = 2 * time.Second
 const reconnectTime = 100 * time.Millisecond
 
 // catchUps measures the targets of a fault. It leaves out those about which the statuses say nothing.
-func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp) {
+func (s *Summary) catchUps(h *history.History, f *history.Fault, service *serviceTally) (all []CatchUp) {
 	if !f.TookEffect || !hinders(f) || f.Does(history.ResetsTerms, history.Storms) {
 		return nil
 	}
@@ -73,10 +81,10 @@ func (s *Summary) catchUps(h *history.History, f *history.Fault) (all []CatchUp)
 		if down.To == 0 {
 			continue
 		}
-		led := s.ledAgain(h, f, down.To)
-		c, measured := s.catchUp(h, node, down, Span{led, nextHindrance(h, f, node, down.To)})
+		led, served := s.ledAgain(h, f, down.To), service.servedAgain(node, down.To)
+		c, measured := s.catchUp(h, node, down, Span{led, nextHindrance(h, f, node, down.To)}, served)
 		if lost := quorumLoss(h, led, led+c.AtLeast).From; c.AtLeast > 0 && lost != history.Forever {
-			c, measured = s.catchUp(h, node, down, Span{led, lost})
+			c, measured = s.catchUp(h, node, down, Span{led, lost}, served)
 		}
 		if measured && !leftOnCommand(h, f, node, down.To+c.AtLeast+pollMargin) {
 			all = append(all, c)
@@ -121,9 +129,9 @@ func (s *Summary) ledAgain(h *history.History, own *history.Fault, healed time.D
 	if last == nil || last.ID == own.ID {
 		return healed
 	}
-	for _, gap := range s.Leaderless {
-		if gap.To > healed && gap.From-pollMargin < min(healed, verdict.FaultEnd(*last)) {
-			return gap.To
+	for _, gap := range s.leaderGaps.provenFrom(healed - pollMargin) {
+		if end := s.leaderGaps.endOf(gap); end > healed && gap.From-pollMargin < min(healed, verdict.FaultEnd(*last)) {
+			return end
 		}
 	}
 	return healed
@@ -145,8 +153,9 @@ func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, 
 	return next
 }
 
-// catchUp measures one member. Only the span in which no other fault hindered it counts for the lower bound.
-func (s *Summary) catchUp(h *history.History, node history.NodeID, down, unhindered Span) (c CatchUp, measured bool) {
+// catchUp measures one member. Only the span in which no other fault hindered it counts for the lower bound. So does an unanswered
+// poll, but only if the member hadn't served any operation by then.
+func (s *Summary) catchUp(h *history.History, node history.NodeID, down, unhindered Span, served time.Duration) (c CatchUp, measured bool) {
 	healed, until := down.To, unhindered.To
 	least, most := committedAt(h, node, down)
 	if most.Applied == 0 && most.Revision == 0 {
@@ -164,7 +173,9 @@ func (s *Summary) catchUp(h *history.History, node history.NodeID, down, unhinde
 			c.Took = status.At - healed
 			return c, true
 		case stateOf(status) == "silent":
-			c.AtLeast = max(c.AtLeast, status.At-unhindered.From-reconnectTime)
+			if status.At < served {
+				c.AtLeast = max(c.AtLeast, status.At-unhindered.From-reconnectTime)
+			}
 		case !hasApplied(status, least):
 			c.AtLeast = max(0, status.At-unhindered.From)
 		}

@@ -54,7 +54,7 @@ func TestPostLoadFaultsChangeNoLeader(t *testing.T) {
 			status n1 [1s] up running leader=n1 term=1
 			status n1 [5.8s] up running leader=n1 term=1
 			status n1 [6s] down killed
-			status n1 [6.2s] down killed
+			status n1 [8.8s] down killed
 			status n1 [9s] up running leader=n1 term=2
 			status n1 [9.2s] up running leader=n1 term=2`)
 		if err != nil {

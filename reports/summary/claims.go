@@ -21,7 +21,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Recording: s.Latency, LeaderChanges: len(s.Leaders) - 1, ElectionTimeout: h.Meta.ElectionTimeout, Checks: s.Checks,
 		Untrusted: s.exceeded(generatorCPU, programCPU), Late: s.exceeded(sentLate, garbageCollection), LongestPause: s.Fidelity.GCPauseMax,
 		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
-		LeaderPoll: s.LeaderPoll, OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h), Storm: len(s.Storm) > 0,
+		UnseenLeaders: s.unseenLeaders(h), OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h), Storm: len(s.Storm) > 0,
 		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes, Congested: s.congested(), Crowded: s.crowded(),
 		ManyClients: h.Meta.ClientsCapped || h.Meta.Clients+h.Meta.AddedClients >= manyClients,
 	}
@@ -45,7 +45,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	}
 	if showsLeaders(h) {
 		facts.LeaderGap = func(phase string) (time.Duration, bool) {
-			return longestIn(s.Leaderless, s.Latency, phase).Length(), true
+			return s.leaderGaps.longest(s.Latency, phase), true
 		}
 	}
 	if t.expiry != nil {
@@ -53,6 +53,9 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	}
 	load := Span{h.Start(), t.end}
 	facts.Gaps = func(metric, phase string) []claims.Recovery {
+		if metric == "leader_gap.max" {
+			return s.leaderGaps.trials(s.Latency, phase)
+		}
 		return s.gaps(map[string]*silences{"unavailable.max": &t.silences, "write_gap.max": &t.writes}[metric], phase, load)
 	}
 	facts.MemberGaps = func(member history.NodeID, phase string) []claims.Recovery {
@@ -91,16 +94,12 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	s.delayed = s.delayedShares(facts, t.claims)
 }
 
-// gaps returns the longest few spans of a tally in a phase, the longest first. Without a tally, it returns the times without a leader.
+// gaps returns the longest few spans of a tally in a phase, the longest first.
 func (s *Summary) gaps(tally *silences, phase string, load Span) (gaps []claims.Recovery) {
-	spans := s.Leaderless
-	if tally != nil {
-		spans = append([]Span{tally.in(phase)}, tally.notable...)
-	}
-	for _, span := range spans {
+	for _, span := range append([]Span{tally.in(phase)}, tally.notable...) {
 		part := longestIn([]Span{span}, s.Latency, phase)
 		gap := claims.Recovery{From: part.From, FirstOK: part.Length()}
-		if tally != nil && tally.outlasts(part, load) {
+		if tally.outlasts(part, load) {
 			gap.FirstOK, gap.Uncertain, gap.AtLeast = -1, true, part.Length()
 		}
 		gaps = append(gaps, gap)

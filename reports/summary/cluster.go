@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -51,13 +52,10 @@ type Member struct {
 	Unasked   time.Duration // the longest part of the load in which it got no request
 }
 
-// watchLeaders follows what the members say of their leader. There is one when a majority names it, and it answers and
-// names itself: a paused leader whose followers have not noticed is none, and neither is one that is cut off from them.
-// A leader that is only too busy to answer, as during a defragmentation, stays one if a majority names it until it answers in the same term.
+// watchLeaders lists the leaders that the polls have seen: those that a majority names, that answer and name themselves, and that aren't
+// cut off from that majority.
 func (s *Summary) watchLeaders(h *history.History) {
 	latest := map[history.NodeID]history.Status{}
-	var none time.Duration = -1
-	var busy Leader // who may have led since then
 	var active []*history.Fault
 	var succession history.Succession
 	unlisted := map[history.NodeID]bool{} // the members whose last election isn't in s.Leaders yet
@@ -80,33 +78,30 @@ func (s *Summary) watchLeaders(h *history.History) {
 		}
 		active = slices.DeleteFunc(active, func(f *history.Fault) bool { return f.End != 0 && f.End <= status.At })
 		s.noteMajority(h.Meta.Nodes, latest, active, status.At)
-		ok = ok && !cutOff(active, len(h.Meta.Nodes), leader.Node, status.At)
-		switch {
-		case !ok && none < 0 && len(latest) == len(h.Meta.Nodes):
-			none = status.At
-		case ok && none >= 0:
-			if leader != busy {
-				s.Leaderless = append(s.Leaderless, Span{none, status.At})
-			}
-			none = -1
-		}
-		if !ok {
-			if !followed(latest, len(h.Meta.Nodes), busy.Node) || cutOff(active, len(h.Meta.Nodes), busy.Node, status.At) {
-				busy = Leader{}
-			}
+		if !ok || cutOff(active, len(h.Meta.Nodes), leader.Node, status.At) {
 			continue
 		}
-		busy = leader
 		leader.At = status.At
 		if last := len(s.Leaders) - 1; last < earlier || leader.replaces(s.Leaders[last], unlisted[leader.Node]) {
 			s.Leaders = append(s.Leaders, leader)
 			delete(unlisted, leader.Node)
 		}
 	}
-	if none >= 0 && showsLeaders(h) {
-		s.Leaderless = append(s.Leaderless, Span{none, h.Statuses[len(h.Statuses)-1].At})
-	}
 	s.LeaderPoll = pollPeriod(h.Statuses)
+}
+
+// ofScenario returns a history without the statuses that follow the faults after the load. Their elections are Whitewater's doing.
+func ofScenario(h *history.History) *history.History {
+	own := *h
+	if after := faultsAfterLoad(h); len(after) > 0 {
+		own.Statuses = h.StatusesBetween(-history.Forever, after[0].Start-1)
+	}
+	return &own
+}
+
+// faultsAfterLoad returns those that the final reads needed.
+func faultsAfterLoad(h *history.History) []history.Fault {
+	return slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" || f.Start < h.Meta.LoadEnd })
 }
 
 // showsLeaders reports whether the statuses say anything about leaders. Otherwise, nothing is known about times without one.
@@ -137,25 +132,16 @@ func agreed(latest map[history.NodeID]history.Status, nodes int) (Leader, bool) 
 	return Leader{}, false
 }
 
-// followed reports whether a member runs without answering, and is the leader of enough others to have a majority.
-func followed(latest map[history.NodeID]history.Status, nodes int, leader history.NodeID) bool {
-	votes := 1
-	for _, status := range latest {
-		if alive(status) && status.Leader == leader {
-			votes++
-		}
-	}
-	own, known := latest[leader]
-	return known && stateOf(own) == "silent" && votes > 1 && votes > nodes/2
-}
-
 // cutOff reports whether one of the faults that aren't over kept a member from the majority at that time.
 func cutOff(faults []*history.Fault, members int, node history.NodeID, at time.Duration) bool {
-	return slices.ContainsFunc(faults, func(f *history.Fault) bool {
-		alone := f.Does(history.Isolates) || f.Does(history.Splits) && len(f.Nodes) <= members/2
-		even := f.Does(history.Splits) && 2*len(f.Nodes) == members // neither half is a majority
-		return (even || alone && slices.Contains(f.Nodes, node)) && f.TookEffect && at >= f.Active
-	})
+	return slices.ContainsFunc(faults, func(f *history.Fault) bool { return at >= f.Active && cutsOff(f, members, node) })
+}
+
+// cutsOff reports whether a fault keeps a member from the majority.
+func cutsOff(f *history.Fault, members int, node history.NodeID) bool {
+	alone := f.Does(history.Isolates) || f.Does(history.Splits) && len(f.Nodes) <= members/2
+	even := f.Does(history.Splits) && 2*len(f.Nodes) == members // neither half is a majority
+	return f.TookEffect && (even || alone && slices.Contains(f.Nodes, node))
 }
 
 func alive(s history.Status) bool { return s.Up && (s.State == "running" || s.State == "") }
@@ -185,13 +171,13 @@ func lanes(h *history.History) []Lane {
 		out[i].Node = node
 		at[node] = i
 	}
-	for _, status := range h.Statuses {
+	for status := range sightings(h) {
 		i, ok := at[status.Node]
 		if !ok {
 			continue
 		}
 		lane := &out[i]
-		next := Stretch{Span{status.At, status.At}, stateOf(status), status.Term}
+		next := Stretch{Span{status.At, status.At}, stateOf(*status), status.Term}
 		if last := len(lane.Spans) - 1; last >= 0 {
 			if next.Term == 0 { // a member that does not answer keeps the term it had
 				next.Term = lane.Spans[last].Term
@@ -204,10 +190,7 @@ func lanes(h *history.History) []Lane {
 		lane.Spans = append(lane.Spans, next)
 	}
 	for _, f := range h.Faults {
-		if !f.Does(history.CutsLinks) {
-			continue
-		}
-		for _, node := range f.Nodes {
+		for _, node := range cutMembers(h, &f) {
 			if i, ok := at[node]; ok {
 				out[i].Cut = append(out[i].Cut, Span{f.Active, f.End})
 			}
@@ -216,9 +199,22 @@ func lanes(h *history.History) []Lane {
 	return out
 }
 
+// cutMembers returns the members that a fault kept from some of the others.
+func cutMembers(h *history.History, f *history.Fault) []history.NodeID {
+	switch {
+	case !f.Does(history.CutsLinks):
+		return nil
+	case len(f.Link) > 0:
+		return f.Link
+	case f.Shape == faultnames.Bridge: // its target is the one member that reaches all others
+		return slices.DeleteFunc(slices.Clone(h.Meta.Nodes), func(node history.NodeID) bool { return slices.Contains(f.Nodes, node) })
+	}
+	return f.Nodes
+}
+
 func stateOf(s history.Status) string {
 	switch {
-	case s.State != "" && s.State != "running":
+	case isDown(&s):
 		return s.State
 	case !s.Up:
 		return "silent"

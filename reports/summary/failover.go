@@ -10,6 +10,27 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
+// measureMembers adds the leader gaps, and the failover and catch-up times, to the faults.
+func (s *Summary) measureMembers(h *history.History, t *faultTally, service *serviceTally) {
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		f.LeaderGapAtLeast, f.LeaderGap = s.leaderGaps.ofFault(s.Faults, i, t.supersededAt(i))
+		if s.allowsFailover(h, f) {
+			struck := leaderStruck(h, &f.Fault).from(service.lastWrites[f.ID])
+			f.failoverFrom = struck.To
+			f.FailoverAtLeast, f.Failover = s.failover(h, i, t, struck)
+		}
+		const electionTempos = 3 // a follower waits for up to two election timeouts, and polls have to see the result
+		if absent := s.withoutSuccessor(h, f); absent > electionTempos*history.Tempo(h.Meta.ElectionTimeout) {
+			f.FailoverAtLeast, f.Failover = absent, Never
+		}
+		f.CatchUp = s.catchUps(h, &f.Fault, service)
+	}
+}
+
+// from returns a span of possible moments without those before some time.
+func (s Span) from(at time.Duration) Span { return Span{max(s.From, at), max(s.To, at)} }
+
 // ShowFailover returns the longest failover time of these faults, or claims.NoFigure.
 func ShowFailover(faults ...Fault) string {
 	var slowest Fault
@@ -21,17 +42,13 @@ func ShowFailover(faults ...Fault) string {
 	if slowest.Failover == 0 {
 		return claims.NoFigure
 	}
-	return ShowBounds(slowest.FailoverAtLeast, slowest.Failover)
+	return showPolled(slowest.FailoverAtLeast, slowest.Failover)
 }
 
 // failover returns the bounds of the failover time of the fault at index i. Time without a quorum only counts for the upper bound. There
 // is no failover if the quorum was lost for as long as the leader was out.
-func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, took time.Duration) {
+func (s *Summary) failover(h *history.History, i int, t *faultTally, struck Span) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
-	if !s.allowsFailover(h, f) {
-		return 0, 0
-	}
-	struck := leaderStruck(h, &f.Fault)
 	atLeast, took = s.timeToSuccessor(h, i, t, struck)
 	waited := Span{struck.To, struck.To + atLeast}
 	lost, healed := quorumLoss(h, waited.From, waited.To), downtimeOf(&f.Fault, f.LeaderBefore).To
@@ -46,7 +63,7 @@ func (s *Summary) failover(h *history.History, i int, t *faultTally) (atLeast, t
 
 // timeToSuccessor returns the bounds of the time from when the fault at index i struck the leader until another one served.
 func (s *Summary) timeToSuccessor(h *history.History, i int, t *faultTally, struck Span) (atLeast, took time.Duration) {
-	next, leaderlessUntil := s.successor(h, i, Span{struck.From, t.supersededAt(i)})
+	next, leaderlessUntil := s.successor(i, Span{struck.From, t.supersededAt(i)})
 	switch {
 	case next.Node == "" && leaderlessUntil > struck.To:
 		return leaderlessUntil - struck.To, Never
@@ -92,7 +109,7 @@ func (s *Summary) failoverTrials(h *history.History) (trials []claims.Recovery) 
 	for _, f := range s.Faults {
 		if f.Failover != 0 {
 			trials = append(trials, claims.Recovery{
-				Fault: s.Describe(f.Fault), From: leaderStruck(h, &f.Fault).To, FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast,
+				Fault: s.Describe(f.Fault), From: f.failoverFrom, FirstOK: f.Failover, Uncertain: true, AtLeast: f.FailoverAtLeast,
 			})
 			slowest = max(slowest, f.FailoverAtLeast)
 		}
@@ -108,22 +125,24 @@ func (s *Summary) failoverTrials(h *history.History) (trials []claims.Recovery) 
 	return trials
 }
 
-// leaderStruck returns the span in which a fault reached the leader. That may be long before the injection is complete: a process can
-// step down at once, and take many seconds to exit.
+// leaderStruck returns the span in which a fault reached the leader, by the fault's record and the polls. That may be long after the
+// injection began, or long before it is complete: a process can step down at once, and take many seconds to exit.
 func leaderStruck(h *history.History, f *history.Fault) Span {
-	if len(f.Downtimes) > 0 {
-		at := downtimeOf(f, f.LeaderBefore).From
-		return Span{at, at}
-	}
 	struck := Span{f.Start, verdict.FaultBegin(*f)}
+	if len(f.Downtimes) > 0 {
+		turn := downtimeOf(f, f.LeaderBefore)
+		struck = Span{turn.From, max(turn.From, turn.To)}
+	}
 	for _, status := range slices.Backward(h.StatusesBetween(struck.From, struck.To)) {
-		if status.Node != f.LeaderBefore {
-			continue
+		switch state := stateOf(status); {
+		case status.Node != f.LeaderBefore, state == "silent":
+		case state != "leader" || status.Term != f.TermBefore:
+			struck.To = status.At
+		case f.Does(history.CutsLinks) || status.At > unrivaledUntil(h, f): // it may only believe that it leads
+			return struck
+		default:
+			return struck.from(status.At)
 		}
-		if stateOf(status) == "leader" && status.Term == f.TermBefore {
-			break
-		}
-		struck.To = status.At
 	}
 	return struck
 }
@@ -175,24 +194,19 @@ func downWithLeader(f *history.Fault) (n int) {
 
 // successor returns the leader that took over because of the fault at index i. If there was none, and the old one didn't return either,
 // it returns until when that was observed. own is the time in which an election can be the fault's doing.
-func (s *Summary) successor(h *history.History, i int, own Span) (next Leader, leaderlessUntil time.Duration) {
+func (s *Summary) successor(i int, own Span) (next Leader, leaderlessUntil time.Duration) {
 	f, struck := &s.Faults[i], own.From
 	isNew := func(l Leader) bool {
 		return l.Term > f.TermBefore || l.Node != f.LeaderBefore && l.Term == f.TermBefore
 	}
 	// Any later election has another cause.
 	until := max(f.Over()+pollMargin, f.Start+f.FirstOK)
-	var gap Span
-	for _, span := range s.Leaderless {
-		if span.To > struck && span.From < min(f.Over()+pollMargin, own.To) {
-			gap, until = span, max(until, span.To)
-			break
-		}
+	var gap Span // the first one without a leader
+	if gaps := s.leaderGaps.provenFrom(struck); len(gaps) > 0 && gaps[0].From < min(f.Over()+pollMargin, own.To) {
+		gap = gaps[0]
+		until = max(until, s.leaderGaps.endOf(gap)+pollMargin)
 	}
-	observed := history.Forever
-	if n := len(h.Statuses); n > 0 {
-		observed = h.Statuses[n-1].At
-	}
+	observed := s.leaderGaps.observed
 	for _, later := range s.Faults[i+1:] {
 		if later.Start > until {
 			break
@@ -212,8 +226,8 @@ func (s *Summary) successor(h *history.History, i int, own Span) (next Leader, l
 		}
 	}
 	servedAgain := own.To <= observed // polls may have missed that, and joined this fault's gap with the next one's
-	if next.Node == "" && !servedAgain && gap.From < observed && gap.To >= observed {
-		return next, observed
+	if next.Node == "" && !servedAgain && gap.From < observed && s.leaderGaps.endOf(gap) >= observed {
+		return next, min(gap.To, observed)
 	}
 	return next, 0
 }

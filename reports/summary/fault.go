@@ -15,9 +15,8 @@ import (
 // Fault is a fault as carried out, and what it took to recover from it. A negative time was not reached before the load ended.
 type Fault struct {
 	history.Fault
-	LeaderGap time.Duration // longest time without a leader, until the next fault
-	FirstOK   time.Duration // longest time from a moment of its injection until a write that was sent later was acknowledged
-	Back      time.Duration // from its start until the rate was back at 90 % of what it was; 0: it never fell
+	FirstOK time.Duration // longest time from a moment of its injection until a write that was sent later was acknowledged
+	Back    time.Duration // from its start until the rate was back at 90 % of what it was; 0: it never fell
 	// Resumed is how long clients waited until writes went on for good: FirstOK, or longer if outages followed before the next fault.
 	Resumed time.Duration
 	// AtLeast is how long the cluster is known to have needed for that. It is less than Resumed if no write was sent for a while.
@@ -27,6 +26,8 @@ type Fault struct {
 	// Failover is the time from taking away the leader until a newly elected one served; the true time lies between FailoverAtLeast and
 	// this. It is 0 if the fault caused no failover or left no quorum for one, and Never if the next fault or the end of the run came first.
 	Failover, FailoverAtLeast time.Duration
+	// LeaderGap and LeaderGapAtLeast are the bounds of the longest time without a leader that it caused.
+	LeaderGap, LeaderGapAtLeast time.Duration
 	// CatchUp has an entry for each target whose statuses show its progress.
 	CatchUp []CatchUp
 	// Sent counts the operations that were due from its start until it was over, and Errors those of them that didn't succeed.
@@ -34,7 +35,8 @@ type Fault struct {
 	// Lane is its row in charts, from 0: the first one whose faults were over when it began.
 	Lane int
 
-	episode Span // that Resumed is about
+	episode      Span          // that Resumed is about
+	failoverFrom time.Duration // when FailoverAtLeast began
 }
 
 // Begin is when the fault struck. Clients may feel it from then on, even if its injection takes a while.
@@ -71,7 +73,7 @@ func (f Fault) Weight() time.Duration {
 		return history.Forever - 1
 	}
 	slowest := slowestOf(f.CatchUp)
-	return max(f.Resumed, f.LeaderGap, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast)
+	return max(f.Resumed, f.LeaderGap, f.LeaderGapAtLeast, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast)
 }
 
 // Moment writes a moment in a table: to three digits, and to the second in a run of hours.
@@ -138,18 +140,14 @@ func beside(h *history.History) (all []string) {
 	return all
 }
 
-func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) []Fault {
+func (t *faultTally) list(end time.Duration, imported bool) []Fault {
 	out := make([]Fault, 0, len(t.faults))
 	var lanes []time.Duration // when each is free again
 	for i, f := range t.faults {
-		until := end
-		if i+1 < len(t.faults) {
-			until = min(max(f.End, t.faults[i+1].Start), t.supersededAt(i))
-		}
 		r := t.resumption(i, end)
 		fault := Fault{
 			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.Span, Back: t.comebacks[i].back(f.Start, t.outages),
-			LeaderGap: longestBetween(leaderless, f.Start, until), Unverified: imported,
+			Unverified: imported,
 		}
 		fault.Sent, fault.Errors = t.outcomes.between(fault.Begin(), fault.Over())
 		fault.TookEffect = f.TookEffect && !imported
@@ -167,28 +165,6 @@ func (t *faultTally) list(end time.Duration, leaderless []Span, imported bool) [
 		out = append(out, fault)
 	}
 	return out
-}
-
-// measureMembers adds the failover and catch-up times to the faults.
-func (s *Summary) measureMembers(h *history.History, t *faultTally) {
-	for i := range s.Faults {
-		f := &s.Faults[i]
-		f.FailoverAtLeast, f.Failover = s.failover(h, i, t)
-		const electionTempos = 3 // a follower waits for up to two election timeouts, and polls have to see the result
-		if absent := s.withoutSuccessor(h, f); absent > electionTempos*history.Tempo(h.Meta.ElectionTimeout) {
-			f.FailoverAtLeast, f.Failover = absent, Never
-		}
-		f.CatchUp = s.catchUps(h, &f.Fault)
-	}
-}
-
-func longestBetween(spans []Span, from, to time.Duration) (longest time.Duration) {
-	for _, s := range spans {
-		if s.To > from && s.From < to {
-			longest = max(longest, s.Length())
-		}
-	}
-	return longest
 }
 
 // throughputStory says in a sentence what the throughput did: what the chart shows, for those who cannot see it.

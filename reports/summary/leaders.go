@@ -37,6 +37,36 @@ func successiveLeaders(h *history.History) (leaders []history.NodeID) {
 	return leaders
 }
 
+// unseenLeaders returns how many leaders the polls may have missed: one for each term that they skipped, unless the members' logs show
+// that nobody won it.
+func (s *Summary) unseenLeaders(h *history.History) (most int) {
+	won := map[uint64]bool{}
+	for _, c := range h.Clusters() {
+		for _, e := range c.Evidence {
+			for _, lead := range e.Leads {
+				won[lead.Term] = true
+			}
+		}
+	}
+	for i := 1; i < len(s.Leaders); i++ {
+		before, after := s.Leaders[i-1].Term, s.Leaders[i].Term
+		if before == 0 || after <= before {
+			continue
+		}
+		skipped := min(after-before-1, mostTerms)
+		if len(won) == 0 {
+			most += int(skipped)
+			continue
+		}
+		for term := before + 1; term <= before+skipped; term++ {
+			if won[term] {
+				most++
+			}
+		}
+	}
+	return most
+}
+
 // SayLeaders says how many leaders the run saw. It returns "" for a history that doesn't show a cluster.
 func (s *Summary) SayLeaders() string {
 	switch {

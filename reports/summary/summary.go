@@ -66,10 +66,10 @@ type Summary struct {
 	Leaders     []Leader
 	Elections   []Election     // by the members' messages
 	Elected     *ElectionsLine // by the members' statuses; nil = not known
-	Leaderless  []Span
-	WriteGap    Span          // the longest time without an acknowledged write; zero = not measured
-	LeaderPoll  time.Duration // how far apart the looks at the leader were: the error of leaderless times
-	Unavailable Span          // the longest time without a successful operation
+	Leaderless  []Span         // the times that are known to have had no leader
+	WriteGap    Span           // the longest time without an acknowledged write; zero = not measured
+	LeaderPoll  time.Duration  // the usual time between two status polls of a member
+	Unavailable Span           // the longest time without a successful operation
 	Outcomes    []Outcome
 	Errors      []ErrorLine // the most common first
 	Yield       Yield
@@ -99,6 +99,7 @@ type Summary struct {
 
 	delays      *delay.Record      // those that can have affected the load
 	delayed     map[string]float64 // see Document.Delayed
+	leaderGaps  leaderGaps
 	retries     RetriesLine
 	notes       []string
 	figures     map[string]units.Quantity // by name
@@ -223,7 +224,8 @@ func Summarise(h *history.History, results []checker.Result, opts Options) *Summ
 // Summarise builds the summary of a finished tally. It judges the tally's claims, and not those of the options.
 func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	h := t.stream.Outline
-	results, accepted := opts.Accepts.apply(t.requests.In(h), results)
+	withRequests := t.requests.In(h)
+	results, accepted := opts.Accepts.apply(withRequests, results)
 	skipped := capability.WithLines(opts.Gaps, opts.Forbidden)
 	s := &Summary{
 		Program: opts.Program, Meta: h.Meta, Expect: cmp.Or(opts.Expect, "pass"), Checks: results, Latency: t.recording,
@@ -231,20 +233,18 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Space: opts.Space, Reproduce: opts.Reproduce, Compared: opts.Compared,
 		Baseline: opts.Baseline, Gaps: skipped, Forbidden: capability.Lines(skipped), Report: opts.Report, Files: opts.Files, Work: opts.Work, Profile: opts.Profile,
 	}
-	s.AfterLoad = slices.DeleteFunc(slices.Clone(h.Faults), func(f history.Fault) bool { return f.Purpose == "" || f.Start < h.Meta.LoadEnd })
-	ofScenario := *h // the elections that post-load faults cause are Whitewater's doing
-	if len(s.AfterLoad) > 0 {
-		ofScenario.Statuses = h.StatusesBetween(-history.Forever, s.AfterLoad[0].Start-1)
-	}
-	s.watchLeaders(&ofScenario)
-	s.Elections, s.Elected = elections(h), s.countElections(&ofScenario)
+	s.AfterLoad, s.leaderGaps = faultsAfterLoad(h), t.service.gaps.finish()
+	s.Leaderless = s.leaderGaps.proven
+	scenario := ofScenario(h)
+	s.watchLeaders(scenario)
+	s.Elections, s.Elected = elections(h), s.countElections(scenario)
 	s.sent = t.sent
 	s.sent.added.Watches = observed(h)
 	s.sent.watches = loadWatches(h)
 	s.Yield, s.expiry = t.yield, t.expiry.finish(t.end)
 	s.Lanes = lanes(h)
-	s.Faults, s.Beside = t.faults.list(t.end, s.Leaderless, h.Meta.HasTrait(traits.Imported)), beside(h)
-	s.measureMembers(h, t.faults)
+	s.Faults, s.Beside = t.faults.list(t.end, h.Meta.HasTrait(traits.Imported)), beside(h)
+	s.measureMembers(h, t.faults, t.service)
 	s.Storm = stormSteps(h)
 	s.LeadersSeen, s.reelections = leadersSeen(h)
 	s.Outcomes, s.Errors = s.outcomes(&t.outcomes), s.errorLines(t.errors)
@@ -264,7 +264,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Known, s.Accepted, s.Excused = knownBugs(results), accepted, excused(results)
 	s.judgeClaims(t, opts)
 	s.cut = CutOff(h, t.lastReturn)
-	s.Symptoms = symptom.Of(t.requests.In(h), results)
+	s.Symptoms = symptom.Of(withRequests, results)
 	s.coverage, s.chosen, s.needsChosen = t.unfamiliar.gaps(), opts.Chosen, opts.NeedsChosen
 	s.conclude(h, opts)
 	s.addFacts(opts)

@@ -79,6 +79,7 @@ func TestIsolatedLeader(t *testing.T) {
 			h.Statuses[i].Leader, h.Statuses[i].Term = "n2", 3
 		}
 	}
+	h.Ops = slices.DeleteFunc(h.Ops, func(op history.Op) bool { return op.Return > at && op.Call < at+1500*time.Millisecond })
 	s := summary.Summarise(h, nil, summary.Options{})
 	if gap := s.Faults[0].LeaderGap; gap < 1200*time.Millisecond || gap > 1800*time.Millisecond || len(s.Leaders) != 2 {
 		t.Errorf("without a leader for %v, leaders %v", gap, s.Leaders)

@@ -28,6 +28,7 @@ type Tally struct {
 	sent       sentTally
 	silences   silences
 	faults     *faultTally
+	service    *serviceTally
 	lag        *lagTally // nil = the load has no watches, and no claim asks for it
 	writes     silences  // between acknowledged writes
 	members    map[history.NodeID]*memberSilences
@@ -46,6 +47,7 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	t := &Tally{stream: s, claims: stated, meter: latency.NewMeter(s, claims.Windows(stated)...), faults: newFaultTally(h)}
 	t.outcomes.rows = map[outcomeKey]*outcomeRow{}
 	t.errors = errorTally{}
+	t.service = newServiceTally(ofScenario(h))
 	t.expiry = newExpiryTally(&h.Meta)
 	if !h.Meta.Untimed {
 		t.silences = silences{at: h.Start(), pauses: pausesOf(&h.Meta, t.meter.Checkpoints())}
@@ -84,6 +86,7 @@ func (t *Tally) Add(p *history.Piece) {
 		t.lastReturn = max(t.lastReturn, op.Return)
 		t.requests.Add(op)
 		t.sent.add(op)
+		t.service.add(op)
 		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
 			t.outcomes.add(op)
 			t.errors.add(op)

@@ -152,7 +152,6 @@ type FaultLine struct {
 	ErrorRate  *float64         `json:"error_rate,omitempty"` // see Fault.Sent; missing if no operation was due
 	Shape      string           `json:"shape,omitempty"`
 	HeldBack   bool             `json:"held_back,omitempty"` // its nodes got no load
-	LeaderGap  float64          `json:"leader_gap_s"`
 	FirstOK    *float64         `json:"first_ok_s"`
 	Recovered  *float64         `json:"recovered_s"`
 	// Resumed is how long clients waited until writes went on for good. If the cluster may have been back earlier, or the load ended
@@ -160,6 +159,10 @@ type FaultLine struct {
 	Resumed        *float64 `json:"resumed_s"`
 	ResumedAtLeast *float64 `json:"resumed_at_least_s,omitempty"`
 	Unverified     bool     `json:"unverified,omitempty"` // the history doesn't show whether it took effect
+	// LeaderGap is an upper bound. If the run ended without a leader, it is unfinished, and equals the lower one.
+	LeaderGap           float64 `json:"leader_gap_s"`
+	LeaderGapAtLeast    float64 `json:"leader_gap_at_least_s,omitempty"`
+	LeaderGapUnfinished bool    `json:"leader_gap_unfinished,omitempty"`
 	// Both bounds of the failover time are absent if the fault caused none. The upper one is also absent if no new leader was seen.
 	Failover        *float64      `json:"failover_s,omitempty"`
 	FailoverAtLeast *float64      `json:"failover_at_least_s,omitempty"`
@@ -271,10 +274,12 @@ func (s *Summary) Document() Document {
 	for _, f := range s.Faults {
 		line := FaultLine{
 			Kind: f.Name, Target: f.Target, Nodes: f.Nodes, Start: s.Since(f.Start).Seconds(),
-			Active: s.Since(verdict.FaultBegin(f.Fault)).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect, LeaderGap: f.LeaderGap.Seconds(),
+			Active: s.Since(verdict.FaultBegin(f.Fault)).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect,
 			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back), Shape: f.Shape, HeldBack: f.HeldBack, Resumed: reached(f.Resumed), Unverified: f.Unverified,
 		}
 		line.Leader, line.ErrorRate = slices.Contains(f.Nodes, f.LeaderBefore), number(float64(f.Errors)/float64(f.Sent), 1)
+		line.LeaderGap, line.LeaderGapAtLeast = max(f.LeaderGap, f.LeaderGapAtLeast).Seconds(), f.LeaderGapAtLeast.Seconds()
+		line.LeaderGapUnfinished = f.LeaderGap == Never
 		if f.AtLeast != f.Resumed {
 			line.ResumedAtLeast = reached(f.AtLeast)
 		}

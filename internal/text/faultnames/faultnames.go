@@ -12,6 +12,9 @@ import (
 // Graceful is the shape of a stop that lets the server drain.
 const Graceful = "graceful"
 
+// Bridge is the shape of a partition in which only the target reaches both halves.
+const Bridge = "bridge"
+
 // These storm steps break nothing. They only help the faults to show a bug.
 const Checkpoint, Progress, Burst = "checkpoint", "progress", "burst"
 

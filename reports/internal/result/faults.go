@@ -61,7 +61,7 @@ func (b *builder) faultRow(f summary.Fault, hasLeaderGaps bool) []table.Cell {
 		return table.Cells(name, "", "", "", "", "", "", "", variant, "", evidence(f))
 	}
 	catchUp, _, _ := strings.Cut(summary.ShowCatchUp(f), " (") // without the member's name
-	leaderGap := claims.ShowDuration(f.LeaderGap)
+	leaderGap := summary.ShowLeaderGap(f)
 	if !hasLeaderGaps {
 		leaderGap = table.Missing
 	}
@@ -88,7 +88,7 @@ func (b *builder) gaps() []summary.Scope {
 	for _, name := range []string{"unavailable", "write_gap", "leader_gap"} {
 		cell := b.figure(name)
 		if name == dated {
-			cell.Text += " at " + b.Moment(from)
+			cell.Text += " @ " + b.Moment(from)
 		}
 		if cell.Figure != "" {
 			parts = append(parts, name+" "+cell.Text)
