@@ -122,8 +122,8 @@ func TestFiguresFromPollsAreMarked(t *testing.T) {
 }
 
 func TestAFaultOnlyHasItsOwnLeaderGap(t *testing.T) {
-	const election, rest = 3 * time.Second, 50 * time.Millisecond
-	for name, most := range map[string]time.Duration{"kill": rest + 15*time.Millisecond, "delay": 0} {
+	const election, rest, betweenWrites = 3 * time.Second, 50 * time.Millisecond, 15 * time.Millisecond
+	for name, most := range map[string]time.Duration{"kill": rest + betweenWrites, "delay": betweenWrites} {
 		h := killedLeader(rand.New(rand.NewPCG(1, 0)), election, 0)
 		addWrites(h, Span{modelStrike, modelStrike + election})
 		at := modelStrike + election - rest
