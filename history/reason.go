@@ -18,6 +18,8 @@ const (
 	Corrupt           = "corrupt"
 	DeadlineExceeded  = "deadline exceeded"
 	Cancelled         = "cancelled"
+	// NotSwapped says that another tool has recorded a compare-and-swap as failed, without an error. Figures count it as a conflict.
+	NotSwapped = "not swapped"
 	// Withdrawn says that the request was waiting for another client when the load ended. Figures leave it out.
 	Withdrawn = "withdrawn at the end of the load"
 	// ConnectionLimit says that the run's other requests had used up the member's connections, so the error isn't the store's.

@@ -97,6 +97,8 @@ func (t *translator) cas(op *operation, name string, asked, returned node, res h
 		op.kind, res = "info", history.Result{Error: "unreadable answer"}
 	case t.compared(op, old):
 		res = history.Result{Outcome: history.OK}
+	case op.kind == "fail" && res.Error == "":
+		res.Error = history.NotSwapped
 	case op.kind == "ok":
 		res.Succeeded = true
 		t.saw(op, name, old)

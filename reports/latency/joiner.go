@@ -59,7 +59,7 @@ func IsLostSwap(op *history.Op) bool {
 	if op.Result.Outcome != history.Fail || op.Request.Kind != history.CAS && len(op.Request.If) == 0 {
 		return false
 	}
-	return op.Result.Error == "" || versionMismatch.MatchString(op.Result.Error)
+	return op.Result.Error == history.NotSwapped || versionMismatch.MatchString(op.Result.Error)
 }
 
 // versionMismatch matches the errors of Jepsen's clients for Aerospike and ZooKeeper.

@@ -58,7 +58,8 @@ func TestContentionIsNoError(t *testing.T) {
 // Other tools record a swap that found another value as failed. Only an error that says more than that makes it an error.
 func TestALostSwapIsNoError(t *testing.T) {
 	for reason, want := range map[string]claims.Verdict{
-		"": claims.Met, "generation-mismatch": claims.Met, `[:bad-version "k"]`: claims.Met, "connection-refused": claims.Missed,
+		history.NotSwapped: claims.Met, "generation-mismatch": claims.Met, `[:bad-version "k"]`: claims.Met,
+		"connection-refused": claims.Missed, "": claims.Missed, // a client program needn't say why it failed
 	} {
 		for _, conflict := range conflicts {
 			h := steadyWrites(func(op *history.Op) bool {
