@@ -168,7 +168,7 @@ import "embed"
 //go:embed reports/internal/result/*[^t].go reports/internal/result/chart.go reports/internal/result/result.go
 //go:embed reports/latency/*[^t].go reports/latency/part.go
 //go:embed reports/metrics/*[^t].go
-//go:embed reports/plots/*[^t].go reports/plots/plot.go
+//go:embed reports/plots/*[^t].go reports/plots/plot.go reports/plots/throughput.go
 //go:embed reports/story/*[^t].go reports/story/text.go
 //go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/next.go reports/summary/outageverdict.go reports/summary/trust.go reports/summary/verdict.go
 //go:embed reports/terminal/*[^t].go reports/terminal/result.go

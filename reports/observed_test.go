@@ -59,6 +59,13 @@ func silent(state string, from, to time.Duration, nodes string) func(*history.St
 	}
 }
 
+// restarted has n2 down from 2 s until 4 s, and up to date afterwards.
+func restarted(s *history.Status) {
+	s.Index = uint64(1 + s.At/time.Second)
+	s.Applied = s.Index
+	silent("killed", 2, 4, "n2")(s)
+}
+
 func TestResultsSayWhatFaultsDid(t *testing.T) {
 	const ms, sec = time.Millisecond, time.Second
 	const defrag = "fault 0 [3s 6s 9s 9s] defrag leader nodes=(n1) took-effect"
@@ -166,6 +173,48 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 		"a member needs a snapshot": {
 			change: func(h *history.History) { h.Evidence = []history.Evidence{{Node: "n2", Received: 1}} },
 			want:   map[string][]string{"brief": {"snapshots n2 received 1"}},
+		},
+		"a restarted member needs no snapshot": {
+			faults: "fault 0 [2s 2s 4s 4s] kill n2 nodes=(n2) effects=(kills) took-effect", statuses: restarted,
+			change: func(h *history.History) { h.Meta.Origin = "started" },
+			want:   map[string][]string{"brief": {"snapshots n2 caught up from the log, without a snapshot"}},
+		},
+		"the logs wouldn't show a snapshot": {
+			faults: "fault 0 [2s 2s 4s 4s] kill n2 nodes=(n2) effects=(kills) took-effect", statuses: restarted,
+			change: func(h *history.History) { h.Meta.Origin, h.Meta.Setup = "started", []string{"--log-level=error"} },
+			absent: []string{"snapshot"},
+		},
+		"clients fail over": {
+			change: func(h *history.History) {
+				refusal := history.Attempt{Node: "n1", Error: history.NotConnected}
+				for i := range 40 {
+					h.Ops[i].Result.Said = &history.Said{Earlier: []history.Attempt{refusal, refusal}}
+				}
+			},
+			figures: map[string]string{"errors": "0 %", "errors{n1}": "100 %"},
+			want:    map[string][]string{"brief": {"member rate failed attempts", "no connection, then retried 40 none n1"}},
+		},
+		"operations are never sent": {
+			change: func(h *history.History) { h.Meta.Unsent = []int64{9: 111} },
+			want:   map[string][]string{"brief": {"unsent 10.0 %"}, "markdown": {"unsent 10.0 %"}}, absent: []string{"no answer"},
+		},
+		"latencies differ": {
+			change: func(h *history.History) {
+				for i := range h.Ops {
+					h.Ops[i].Return = h.Ops[i].Call + []time.Duration{400, 900, 4000}[i%3]*time.Microsecond
+				}
+			},
+			want: map[string][]string{"brief": {"≤ 500 µs 33.3 %", "0.5–1 ms 33.3 %", "1–2 ms 0.0 %"}, "markdown": {"2–5 ms"}},
+		},
+		"time was simulated": {
+			change: func(h *history.History) {
+				h.Meta.Simulated, h.Meta.Epoch, h.Meta.Run = true, time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), "20270108T152732Z-7766"
+			},
+			want: map[string][]string{"html": {"2027-01-08 15:27:32 UTC"}, "junit": {"2027-01-08T15:27:32"}},
+		},
+		"a member is back before the next poll": {
+			faults: "fault 0 [2010ms 2020ms 2120ms 2120ms] kill n2 nodes=(n2) effects=(kills crashes) took-effect",
+			want:   map[string][]string{"html": {"n2: follower since 0.0 s, killed since 2.0 s"}},
 		},
 		"a fault has no effect": {
 			faults: `fault 0 [3s 3s 4s 4s] delay n1 nodes=(n1) evidence=("not seen: reads took 1 ms")`,

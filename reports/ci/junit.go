@@ -44,8 +44,8 @@ func junitSuite(s *summary.Summary, names classes) junit.Suite {
 	} {
 		out.Properties = append(out.Properties, junit.Property{Name: p[0], Value: p[1]})
 	}
-	if !s.Meta.Epoch.IsZero() {
-		out.Timestamp = s.Meta.Epoch.UTC().Format("2006-01-02T15:04:05")
+	if started := summary.Started(s); !started.IsZero() {
+		out.Timestamp = started.UTC().Format("2006-01-02T15:04:05")
 	}
 	for _, r := range s.Checks {
 		out.Cases = append(out.Cases, checkCase(s, r, names.checks))

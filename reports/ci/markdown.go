@@ -183,7 +183,7 @@ func charts(s *summary.Summary, h result.Histogram) string {
 	}
 	lines := []string{strings.TrimSuffix("latency, "+h.Phase, ", ")}
 	for _, bar := range h.Bars {
-		line := fmt.Sprintf("%9s  %7s  %s", bar.Label, bar.Share, strings.Repeat("■", int(math.Round(longestBar*bar.Length))))
+		line := fmt.Sprintf("%10s  %7s  %s", bar.Label, bar.Share, strings.Repeat("■", int(math.Round(longestBar*bar.Length))))
 		lines = append(lines, strings.TrimRight(line, " "))
 	}
 	if chart, drawn := result.ChartOf(s, columns); drawn {

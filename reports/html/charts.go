@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/plots"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -14,7 +15,8 @@ import (
 type charts struct {
 	Step   int               `json:"step"` // seconds in a column
 	Length float64           `json:"length"`
-	OK     []float64         `json:"ok"` // per second
+	Edges  []float64         `json:"edges"` // of the throughput's columns
+	OK     []float64         `json:"ok"`    // per second
 	Fail   []float64         `json:"fail"`
 	Info   []float64         `json:"info"`
 	Due    []*float64        `json:"due"`
@@ -31,11 +33,19 @@ type charts struct {
 
 // face is the latency over time from one reading, in seconds.
 type face struct {
-	P50  []*float64 `json:"p50"`
-	P99  []*float64 `json:"p99"`
-	Max  []*float64 `json:"max"`
-	Heat []string   `json:"heat"` // for each column "row:levels", a base-36 digit for each row upward
+	P50  line     `json:"p50"`
+	P99  line     `json:"p99"`
+	Max  line     `json:"max"`
+	Heat []string `json:"heat"` // for each column "row:levels", a base-36 digit for each row upward
 }
+
+// line is plots.Line with null for NaN.
+type line struct {
+	Exact   []*float64 `json:"exact"`
+	AtLeast []*float64 `json:"atLeast"`
+}
+
+func lineOf(l plots.Line) line { return line{nullable(l.Exact), nullable(l.AtLeast)} }
 
 type band struct {
 	From   float64 `json:"from"`
@@ -47,19 +57,20 @@ type band struct {
 }
 
 // curves are the percentile curves of an operation: by "due quiet", "send faulty", …, in milliseconds.
-type curves map[string][]*float64
+type curves map[string]line
 
 func chartData(s *summary.Summary) charts {
 	r := s.Latency
 	c := charts{Step: plots.Step(r), Length: round(r.Length.Seconds()), Faces: map[string]face{}, Ops: map[string]curves{}, Order: r.Ops,
 		Points: [][3]float64{}, Bands: []band{}}
-	ok, fail, info := plots.Ended(r, c.Step)
-	c.OK, c.Fail, c.Info = rounded(ok), rounded(fail), rounded(info)
-	c.Due = nullable(plots.Averages(plots.Offered(r), c.Step))
+	t := plots.ThroughputOf(s)
+	c.OK, c.Fail, c.Info, c.Due = rounded(t.OK), rounded(t.Fail), rounded(t.Unknown), nullable(t.Planned)
+	for _, edge := range t.Edges {
+		c.Edges = append(c.Edges, math.Round(edge*1e6)/1e6)
+	}
 	for _, f := range latency.Faces {
-		lines := plots.PerSecond(r, f, .5, .99, 1)
-		peaks := func(line int) []*float64 { return nullable(plots.Peaks(lines[line], c.Step)) }
-		c.Faces[f.String()] = face{P50: peaks(0), P99: peaks(1), Max: peaks(2), Heat: heat(r, f, c.Step)}
+		lines := plots.PercentileLines(r, f, .5, .99, 1)
+		c.Faces[f.String()] = face{P50: lineOf(lines[0]), P99: lineOf(lines[1]), Max: lineOf(lines[2]), Heat: heat(r, f, c.Step)}
 	}
 	for _, p := range s.Points {
 		outcome := map[string]float64{"ok": 0, "fail": 1, "info": 2}[summary.OutcomeWord(p.Outcome)]
@@ -103,7 +114,7 @@ func (c *charts) mark(s *summary.Summary, check checker.Result) {
 	}
 }
 
-// curves reads each operation's percentiles at the same, ever rarer, places, as far as there are operations so rare.
+// curves reads each operation's percentiles at the same, ever rarer, places.
 func (c *charts) curves(r *latency.Recording) {
 	for i := 0; i <= 60; i++ {
 		c.Axis = append(c.Axis, round(math.Pow(10, float64(i)/12)))
@@ -112,21 +123,32 @@ func (c *charts) curves(r *latency.Recording) {
 		set := curves{}
 		for _, phase := range []string{latency.Quiet, latency.Faulty} {
 			for _, f := range latency.Faces {
-				h := r.Latency(op, phase, f)
-				if h.Count() == 0 {
-					continue
+				if h := r.Latency(op, phase, f); h.Supports(0) {
+					set[f.String()+" "+phase] = curveOf(h, c.Axis)
 				}
-				line := make([]*float64, len(c.Axis))
-				for i, x := range c.Axis {
-					if x <= float64(h.Count()) {
-						line[i] = new(round(h.Quantile(1-1/x).Seconds() * 1000))
-					}
-				}
-				set[f.String()+" "+phase] = line
 			}
 		}
 		c.Ops[op] = set
 	}
+}
+
+// curveOf follows the rules of claims.ShowQuantile, so that it agrees with the tables.
+func curveOf(h *latency.Histogram, axis []float64) line {
+	l := line{make([]*float64, len(axis)), make([]*float64, len(axis))}
+	for i, x := range axis {
+		q := 1 - 1/x
+		if !h.Supports(q) {
+			break
+		}
+		value := h.Quantile(q)
+		milliseconds := round(value.Seconds() * 1000)
+		if h.Exact(q) {
+			l.Exact[i] = &milliseconds
+		} else if value >= claims.LeastBound {
+			l.AtLeast[i] = &milliseconds
+		}
+	}
+	return l
 }
 
 // heat packs the heat map's columns: where the first filled row is, and how full each is from there on.

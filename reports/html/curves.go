@@ -108,7 +108,7 @@ func drawCurves(op, aria string, curves []percentileCurve) curveChart {
 	for _, c := range curves {
 		h := c.histogram
 		low, high = min(low, max(1e-6, h.Quantile(0).Seconds())), max(high, h.Max().Seconds())
-		decades = min(curveDecades, max(decades, math.Log10(float64(h.Count()))))
+		decades = min(curveDecades, max(decades, math.Log10(float64(h.Count())/latency.LeastBeyond)))
 	}
 	bottom, top := math.Floor(math.Log10(low)), math.Ceil(math.Log10(max(high, low*1.01)))
 	x := func(decade float64) float64 { return curveLeft + decade/decades*curveSpanX }
@@ -128,15 +128,16 @@ func drawCurves(op, aria string, curves []percentileCurve) curveChart {
 	return chart
 }
 
-// polyline reads a histogram at ever rarer places, as far as it has operations so rare.
+// polyline reads a histogram at ever rarer places, as far as a table would show exact percentiles.
 func polyline(h *latency.Histogram, decades float64, x func(float64) float64, y func(time.Duration) float64) string {
 	var points []string
 	for i := 0; ; i++ {
 		decade := float64(i) / curvePoints
-		if decade > decades || math.Pow(10, decade) > float64(h.Count()) {
+		q := 1 - math.Pow(10, -decade)
+		if decade > decades || !h.Supports(q) || !h.Exact(q) {
 			return strings.Join(points, " ")
 		}
-		points = append(points, fmt.Sprintf("%g,%g", tenth(x(decade)), tenth(y(h.Quantile(1-math.Pow(10, -decade))))))
+		points = append(points, fmt.Sprintf("%g,%g", tenth(x(decade)), tenth(y(h.Quantile(q)))))
 	}
 }
 

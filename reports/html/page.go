@@ -150,8 +150,8 @@ func tone(exit int) string {
 // facts identify a run.
 func facts(s *summary.Summary) []fact {
 	all := []fact{{"seed", fmt.Sprint(s.Meta.Seed)}, {"exit code", fmt.Sprint(s.Exit)}}
-	if !s.Meta.Epoch.IsZero() {
-		all = append(all, fact{"started", s.Meta.Epoch.UTC().Format("2006-01-02 15:04:05 UTC")})
+	if started := summary.Started(s); !started.IsZero() {
+		all = append(all, fact{"started", started.UTC().Format("2006-01-02 15:04:05 UTC")})
 	}
 	if s.Meta.KeyPrefix != "" {
 		all = append(all, fact{"key prefix", s.Meta.KeyPrefix})

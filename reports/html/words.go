@@ -166,7 +166,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"faults lead", "A fault's time is when its injection began. Its recovery lasts until writes succeed again for good: outages less than ten seconds apart count as one.", "故障的时刻是开始注入它的时刻。恢复时间持续到写入重新持续成功为止：间隔不到十秒的多次中断算作一次。"},
 	{"operation", "operation", "操作"},
 	{"count", "count", "数量"},
-	{"percentiles lead", "How long operations took, from their planned start or from sending. An operation without a response counts with the time that its client waited, so ≥ marks values that may be higher. Rejected operations have no latency. On the horizontal axis, each step is ten times rarer.", "操作从计划开始或从发送到得到应答所用的时间。没有得到应答的操作，按客户端等待的时间计算，因此标有 ≥ 的值可能更高。被拒绝的操作没有延迟。横轴上每一格的概率是前一格的十分之一。"},
+	{"percentiles lead", "How long operations took, from their planned start or from sending. An operation without a response counts with the time that its client waited, so ≥ and △ mark values that may be higher. Rejected operations have no latency. On the horizontal axis, each step is ten times rarer.", "操作从计划开始或从发送到得到应答所用的时间。没有得到应答的操作，按客户端等待的时间计算，因此标有 ≥ 或 △ 的值可能更高。被拒绝的操作没有延迟。横轴上每一格的概率是前一格的十分之一。"},
 	{"outcome", "outcome", "结果"},
 	{"class", "reason", "原因"},
 	{"first and last", "first and last", "首例与末例"},

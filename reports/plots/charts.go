@@ -15,22 +15,29 @@ import (
 // Rate draws the operations that ended in each second, by outcome, against what was due.
 func Rate(s *summary.Summary) string {
 	c := newCanvas("Throughput", s.Story, s)
-	ok, fail, info := Ended(s.Latency, c.step)
-	due := Averages(Offered(s.Latency), c.step)
+	t := ThroughputOf(s)
 	c.top = 1
-	for _, v := range slices.Concat(ok, due) {
+	for _, v := range slices.Concat(t.OK, t.Fail, t.Unknown, t.Planned) {
 		if !math.IsNaN(v) {
 			c.top = max(c.top, v*1.05)
 		}
 	}
 	c.faults(s)
-	c.axes(func(v float64) string { return claims.Thousands(int64(v)) })
-	c.line(due, faint, "4 3")
-	c.line(ok, okColour, "")
-	c.line(info, infoColour, "6 2")
-	c.line(fail, failColour, "2 2")
+	c.axes(showRate)
+	c.steps(t.Edges, t.Planned, faint, "4 3")
+	c.steps(t.Edges, t.Unknown, infoColour, "6 2")
+	c.steps(t.Edges, t.Fail, failColour, "2 2")
+	c.steps(t.Edges, t.OK, okColour, "")
 	c.legend([3]string{"ok/s", okColour, ""}, [3]string{"unknown", infoColour, "6 2"}, [3]string{"fail", failColour, "2 2"}, [3]string{"planned", faint, "4 3"})
 	return c.end()
+}
+
+// showRate writes a tick of the vertical axis, which may be a fraction of an operation per second.
+func showRate(rate float64) string {
+	if rate < 10 {
+		return fmt.Sprintf("%.3g", rate)
+	}
+	return claims.Thousands(int64(math.Round(rate)))
 }
 
 // Offered is what was due in each second of the load; NaN in a closed loop, which offers nothing.
@@ -78,19 +85,39 @@ func ceiling(s *summary.Summary) float64 {
 
 // Quantiles draws the percentiles of each second's operations.
 func Quantiles(s *summary.Summary) string {
-	c := newCanvas("Latency percentiles from the planned start", "p50, p95, p99 and the maximum of each second's operations, on a logarithmic scale. An operation without a response counts with the time that its client waited.", s)
+	c := newCanvas("Latency percentiles from the planned start", "p50, p95, p99 and the maximum of each second's operations, on a logarithmic scale. An operation without a response counts with the time that its client waited, and a triangle marks a value that may therefore be higher.", s)
 	c.low, c.top, c.log = 1e-4, ceiling(s), true
 	c.faults(s)
 	c.axes(showSeconds)
 	shown := []struct{ name, colour, dash string }{{"p50", "#2F7FC4", ""}, {"p95", "#3A9A5C", "6 2"}, {"p99", "#C2410C", ""}, {"max", "#8250DF", "2 2"}}
 	var entries [][3]string
-	lines := PerSecond(s.Latency, latency.Due, .5, .95, .99, 1)
+	lines := PercentileLines(s.Latency, latency.Due, .5, .95, .99, 1)
 	for i, q := range shown {
-		c.line(Peaks(lines[i], c.step), q.colour, q.dash)
+		c.line(lines[i].Exact, q.colour, q.dash)
+		c.triangles(lines[i].AtLeast, q.colour)
 		entries = append(entries, [3]string{q.name, q.colour, q.dash})
 	}
 	c.legend(entries...)
 	return c.end()
+}
+
+// Line has the values of a percentile. Each is either exact or a lower bound, and NaN in the other list.
+type Line struct{ Exact, AtLeast []float64 }
+
+// PercentileLines has a line for each quantile, with the worst value of each column in seconds.
+func PercentileLines(r *latency.Recording, face latency.Face, quantiles ...float64) (lines []Line) {
+	step, bounds := Step(r), r.LowerBounds(face, quantiles...)
+	for i, values := range PerSecond(r, face, quantiles...) {
+		exact := Peaks(values, step)
+		atLeast := slices.Repeat([]float64{math.NaN()}, len(exact))
+		for column := range exact {
+			if slices.Contains(bounds[i][column*step:min((column+1)*step, len(values))], true) {
+				exact[column], atLeast[column] = math.NaN(), exact[column]
+			}
+		}
+		lines = append(lines, Line{exact, atLeast})
+	}
+	return lines
 }
 
 // PerSecond has a line for each quantile: its value for each second's operations that were answered or given up, in seconds; NaN where

@@ -2,6 +2,7 @@
 package plots
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -59,7 +60,7 @@ type canvas struct {
 }
 
 func newCanvas(title, about string, s *summary.Summary) *canvas {
-	c := &canvas{length: max(1, s.Latency.Length.Seconds()), step: Step(s.Latency)}
+	c := &canvas{length: cmp.Or(s.Latency.Length.Seconds(), 1), step: Step(s.Latency)}
 	fmt.Fprintf(c, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" height="%d" role="img" font-family="system-ui, -apple-system, Segoe UI, sans-serif" font-size="12">`,
 		width, height, width, height)
 	fmt.Fprintf(c, `<title>%s</title><desc>%s</desc><rect width="%d" height="%d" fill="#fff"/>`, escape.XML(title), escape.XML(about), width, height)
@@ -103,8 +104,8 @@ func (c *canvas) axes(unit func(float64) string) {
 			faint, escape.XML(unit(v)))
 	}
 	step := niceStep(c.length / 8)
-	for at := 0.0; at <= c.length+1e-9; at += step {
-		fmt.Fprintf(c, `<text x="%.1f" y="%d" text-anchor="middle" fill="%s">%g s</text>`, c.x(at), height-bottom+18, faint, at)
+	for at := 0.0; at <= c.length+step/1000; at += step {
+		fmt.Fprintf(c, `<text x="%.1f" y="%d" text-anchor="middle" fill="%s">%.6g s</text>`, c.x(at), height-bottom+18, faint, at)
 	}
 	fmt.Fprintf(c, `<path d="M%d %dH%d" stroke="%s"/>`, left, height-bottom, width-right, faint)
 }
@@ -148,8 +149,36 @@ func (c *canvas) line(values []float64, colour, dash string) {
 		fmt.Fprintf(&path, "%s%.1f %.1f", pen, c.x((float64(i)+.5)*float64(c.step)), c.y(v))
 		pen = "L"
 	}
-	if path.Len() > 0 {
-		fmt.Fprintf(c, `<path d="%s" fill="none" stroke="%s" stroke-width="1.6" stroke-linejoin="round" stroke-dasharray="%s"/>`, path.String(), colour, dash)
+	c.stroke(path.String(), colour, dash)
+}
+
+// steps draws each value across its column, unless they are NaN.
+func (c *canvas) steps(edges, values []float64, colour, dash string) {
+	if len(values) == 0 || math.IsNaN(values[0]) {
+		return
+	}
+	var path strings.Builder
+	fmt.Fprintf(&path, "M%.1f %.1f", c.x(edges[0]), c.y(values[0]))
+	for i, v := range values {
+		fmt.Fprintf(&path, "V%.1fH%.1f", c.y(v), c.x(edges[i+1]))
+	}
+	c.stroke(path.String(), colour, dash)
+}
+
+// triangles marks lower bounds at the middles of their columns. It skips NaN.
+func (c *canvas) triangles(values []float64, colour string) {
+	var path strings.Builder
+	for i, v := range values {
+		if !math.IsNaN(v) {
+			fmt.Fprintf(&path, "M%.1f %.1fh6l-3 -6z", c.x((float64(i)+.5)*float64(c.step))-3, c.y(v))
+		}
+	}
+	c.stroke(path.String(), colour, "")
+}
+
+func (c *canvas) stroke(path, colour, dash string) {
+	if path != "" {
+		fmt.Fprintf(c, `<path d="%s" fill="none" stroke="%s" stroke-width="1.6" stroke-linejoin="round" stroke-dasharray="%s"/>`, path, colour, dash)
 	}
 }
 

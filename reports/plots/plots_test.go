@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -79,6 +80,68 @@ func TestOffered(t *testing.T) {
 	r := latency.Measure(example.Run(example.Options{Seed: 1, Length: 5 * time.Second}))
 	if got := fmt.Sprint(plots.Offered(r)); got != "[400 400 400 400 400]" {
 		t.Errorf("offered %s", got)
+	}
+}
+
+func summariseText(t *testing.T, text string) *summary.Summary {
+	t.Helper()
+	h, err := history.ParseHistory(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return summary.Summarise(h, nil, summary.Options{})
+}
+
+// The last second of a load may be a short one, and so may its only one.
+func TestAPartialSecondIsNoOutage(t *testing.T) {
+	for _, length := range []time.Duration{5010 * time.Millisecond, 5600 * time.Millisecond, 400 * time.Millisecond} {
+		h := example.Run(example.Options{Seed: 1, Length: 6 * time.Second})
+		h.Meta.LoadEnd = h.Meta.LoadStart + length
+		h.Ops = slices.DeleteFunc(h.Ops, func(op history.Op) bool { return op.Due >= h.Meta.LoadEnd })
+		chart := plots.ThroughputOf(summary.Summarise(h, nil, summary.Options{}))
+		if slices.Min(chart.OK) < 380 || slices.Max(chart.OK) > 420 || chart.Edges[len(chart.OK)] != length.Seconds() {
+			t.Errorf("a steady load of %v has the rates %v between %v", length, chart.OK, chart.Edges)
+		}
+	}
+}
+
+func TestThreeOperationsAreDrawnWhereTheyEnded(t *testing.T) {
+	s := summariseText(t, `meta nodes=(n1) load-start=1ns load-end=3s
+p0 n1 [600ms 610ms] put x 1 -> ok
+p0 n1 [1200ms 1210ms] put x 2 -> fail refused
+p0 n1 [2700ms 2710ms] put x 3 -> ok
+`)
+	chart := plots.ThroughputOf(s)
+	var got []string
+	for i, rate := range chart.OK {
+		if rate > 0 {
+			got = append(got, fmt.Sprintf("%.0f at %.1f s", rate*(chart.Edges[i+1]-chart.Edges[i]), chart.Edges[i]))
+		}
+	}
+	if want := []string{"1 at 0.6 s", "1 at 2.7 s"}; !slices.Equal(got, want) {
+		t.Errorf("the successes are %q, want %q", got, want)
+	}
+}
+
+func TestAxisLabelsDiffer(t *testing.T) {
+	svg := plots.Rate(summariseText(t, "meta nodes=(n1) load-start=1ns load-end=300s\np0 n1 [1s 2s] put x 1 -> ok\n"))
+	for _, label := range []string{">0<", ">0.5<", ">1<"} {
+		if strings.Count(svg, label) != 1 {
+			t.Errorf("%s isn't there once:\n%s", label, svg)
+		}
+	}
+}
+
+func TestATimeoutIsALowerBound(t *testing.T) {
+	s := summariseText(t, `meta nodes=(n1) load-start=1ns load-end=2s
+p0 n1 [100ms 110ms] put x 1 -> ok
+p0 n1 [200ms 210ms] put x 2 -> ok
+p1 n1 [300ms 5300ms] put x 3 -> unknown deadline exceeded
+p0 n1 [1100ms 1110ms] put x 4 -> ok
+`)
+	lines := plots.PercentileLines(s.Latency, latency.Due, .5, .99)
+	if got, want := fmt.Sprintf("%.2f", lines), "[{[0.01 0.01] [NaN NaN]} {[NaN 0.01] [5.00 NaN]}]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

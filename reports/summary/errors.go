@@ -52,8 +52,7 @@ func (t errorTally) add(op *history.Op) {
 // errorLines returns the errors that error_rate counts, the most common first. They include operations that never got a client.
 func (s *Summary) errorLines(t errorTally) (all []ErrorLine) {
 	for _, e := range t {
-		e.Nodes, e.From, e.Until = sortedNodes(e.Nodes), s.Since(e.span.From).Seconds(), s.Since(e.span.To).Seconds()
-		all = append(all, e.ErrorLine)
+		all = append(all, s.errorLine(e))
 	}
 	unsent := ErrorLine{Class: "still waiting for a client", From: s.Latency.Length.Seconds(), Until: s.Latency.Length.Seconds()}
 	s.Latency.EachUnsent(latency.Filter{}, func(second int, waited time.Duration, count int64) {
@@ -68,6 +67,12 @@ func (s *Summary) errorLines(t errorTally) (all []ErrorLine) {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Class, b.Class), cmp.Compare(a.From, b.From))
 	})
 	return all
+}
+
+func (s *Summary) errorLine(e *errorCount) ErrorLine {
+	line := e.ErrorLine
+	line.Nodes, line.From, line.Until = sortedNodes(e.Nodes), s.Since(e.span.From).Seconds(), s.Since(e.span.To).Seconds()
+	return line
 }
 
 // segmentTally counts operations and their errors by when they were due, in the segments that the beginnings and ends of faults form.

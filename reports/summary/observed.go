@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
@@ -61,13 +63,34 @@ func (s *Summary) exitParts() (parts []string) {
 	return parts
 }
 
+// snapshotParts says who needed a snapshot, and who didn't although it was restarted. A test of snapshots would otherwise seem to have passed.
 func (s *Summary) snapshotParts() (parts []string) {
+	const fewFaults = 3 // with more, a restart is routine
+	experiment := len(s.Faults) <= fewFaults && s.logsShowSnapshots()
+	var without []history.NodeID
 	for _, m := range s.Cluster {
 		if m.Snapshots > 0 {
 			parts = append(parts, fmt.Sprintf("%s received %d from the leader", m.Node, m.Snapshots))
+		} else if experiment && s.caughtUpAfterRestart(m.Node) {
+			without = append(without, m.Node)
 		}
 	}
+	if len(without) > 0 {
+		parts = append(parts, verdict.NodeList(without)+" caught up from the log, without a snapshot")
+	}
 	return parts
+}
+
+// logsShowSnapshots reports whether a snapshot would have been noticed. That takes etcd's logs, with their usual settings.
+func (s *Summary) logsShowSnapshots() bool {
+	changesLogs := func(setting string) bool { return strings.HasPrefix(setting, "--log") }
+	m := &s.Meta
+	return m.HasTrait(traits.EtcdServer) && m.Origin == "started" && len(m.Nodes) > 1 && !slices.ContainsFunc(m.Setup, changesLogs)
+}
+
+func (s *Summary) caughtUpAfterRestart(node history.NodeID) bool {
+	caughtUp := func(c CatchUp) bool { return c.Node == node && c.Took != Never }
+	return slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Does(history.Kills) && slices.ContainsFunc(f.CatchUp, caughtUp) })
 }
 
 // lossParts counts the lost writes that aren't violations, which have their own proof.

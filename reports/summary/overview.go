@@ -37,18 +37,25 @@ func SayOpinion(o *verdict.Opinion) string {
 
 // Bar is a row of a latency histogram.
 type Bar struct {
-	Label  string  // "≤ 5 ms"
+	Label  string  // "2–5 ms"
 	Share  string  // of all operations: "12.5 %"
 	Length float64 // from 0 to 1, for the longest bar
 }
 
-// HistogramOf returns the distribution of all latencies of a phase. Operations without an answer have a bar of their own.
+// HistogramOf returns the distribution of all latencies of a phase. Operations without a response have a bar of their own, and so do those
+// that were never sent.
 func HistogramOf(s *Summary, phase string, mostBars int) (bars []Bar) {
 	h := s.Latency.Latency(latency.All, phase, latency.Due)
-	fullest := h.Unanswered()
-	if fullest > 0 {
+	var unsent int64
+	s.Latency.EachUnsent(latency.Filter{Phase: phase}, func(_ int, _ time.Duration, count int64) { unsent += count })
+	unanswered := h.Unanswered() - unsent
+	if unanswered > 0 {
 		mostBars--
 	}
+	if unsent > 0 {
+		mostBars--
+	}
+	fullest := max(unanswered, unsent)
 	bins := h.Bins(mostBars)
 	for _, bin := range bins {
 		fullest = max(fullest, bin.Count)
@@ -61,26 +68,34 @@ func HistogramOf(s *Summary, phase string, mostBars int) (bars []Bar) {
 		}
 		bars = append(bars, bar)
 	}
-	for i, bin := range bins {
-		if bin.UpTo == 0 {
-			add("> "+showRound(bins[i-1].UpTo), bin.Count)
-		} else {
-			add("≤ "+showRound(bin.UpTo), bin.Count)
-		}
+	var from time.Duration
+	for _, bin := range bins {
+		add(showRange(from, bin.UpTo), bin.Count)
+		from = bin.UpTo
 	}
-	if h.Unanswered() > 0 {
-		add("no answer", h.Unanswered())
+	if unanswered > 0 {
+		add("no answer", unanswered)
+	}
+	if unsent > 0 {
+		add("unsent", unsent)
 	}
 	return bars
 }
 
-// showRound writes a round duration without trailing zeros.
-func showRound(d time.Duration) string {
-	switch {
-	case d >= time.Second:
-		return fmt.Sprintf("%g s", d.Seconds())
-	case d >= time.Millisecond:
-		return fmt.Sprintf("%g ms", float64(d)/float64(time.Millisecond))
+// showRange writes the range between two round durations, either of which is 0 if that side has no limit.
+func showRange(from, to time.Duration) string {
+	unit, name := time.Microsecond, "µs"
+	if largest := max(from, to); largest >= time.Second {
+		unit, name = time.Second, "s"
+	} else if largest >= time.Millisecond {
+		unit, name = time.Millisecond, "ms"
 	}
-	return fmt.Sprintf("%g µs", float64(d)/float64(time.Microsecond))
+	low, high := float64(from)/float64(unit), float64(to)/float64(unit)
+	switch {
+	case from == 0:
+		return fmt.Sprintf("≤ %g %s", high, name)
+	case to == 0:
+		return fmt.Sprintf("> %g %s", low, name)
+	}
+	return fmt.Sprintf("%g–%g %s", low, high, name)
 }

@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -14,12 +15,15 @@ type RetriesLine struct {
 	Attempts   int64  `json:"extra_attempts"`   // of those, without their last ones
 	Reason     string `json:"reason,omitempty"` // the most common one
 	Unmeasured int64  `json:"unmeasured"`       // requests of the preload and of the final reads
+
+	refused *errorCount // see Refusals; nil = there were none
 }
 
 // retryTally counts the retries of the load.
 type retryTally struct {
 	operations, attempts int64
 	reasons              map[string]int64
+	refused              errorTally
 }
 
 func (t *retryTally) add(op *history.Op) {
@@ -28,9 +32,10 @@ func (t *retryTally) add(op *history.Op) {
 		return
 	}
 	if t.reasons == nil {
-		t.reasons = map[string]int64{}
+		t.reasons, t.refused = map[string]int64{}, errorTally{}
 	}
 	t.operations++
+	t.addRefusals(op)
 	for _, attempt := range op.Result.Said.Earlier {
 		t.attempts++
 		if len(t.reasons) < maxReasons || t.reasons[attempt.Error] > 0 {
@@ -39,9 +44,28 @@ func (t *retryTally) add(op *history.Op) {
 	}
 }
 
+const refusedAndRetried = "no connection, then retried"
+
+// addRefusals counts each member that refused a connection once, unless the operation itself has ended as that member's error.
+func (t *retryTally) addRefusals(op *history.Op) {
+	var counted []history.NodeID
+	if op.Result.Outcome != history.OK {
+		counted = append(counted, op.Answerer())
+	}
+	for _, attempt := range op.Result.Said.Earlier {
+		if history.NoConnection(attempt.Error) && !slices.Contains(counted, attempt.Node) {
+			counted = append(counted, attempt.Node)
+			refusal := history.Result{Outcome: history.Fail, Error: refusedAndRetried}
+			t.refused.add(&history.Op{Node: attempt.Node, Call: op.Call, Return: op.Call, Result: refusal})
+		}
+	}
+}
+
 func (t *retryTally) line(m *history.Meta) RetriesLine {
 	reason := Clip(strings.TrimPrefix(mostCommon(t.reasons), history.Unsent), 60)
-	return RetriesLine{Operations: t.operations, Attempts: t.attempts, Reason: reason, Unmeasured: m.UnmeasuredRetries}
+	return RetriesLine{
+		Operations: t.operations, Attempts: t.attempts, Reason: reason, Unmeasured: m.UnmeasuredRetries, refused: t.refused[refusedAndRetried],
+	}
 }
 
 func (r RetriesLine) parts() (parts []string) {
@@ -53,4 +77,13 @@ func (r RetriesLine) parts() (parts []string) {
 		parts = append(parts, claims.Thousands(r.Unmeasured)+" in the preload and the final reads")
 	}
 	return parts
+}
+
+// Refusals returns the connections that members refused before a client tried again. They are errors of those members, but not of the
+// operations. It returns false if there were none.
+func Refusals(s *Summary) (ErrorLine, bool) {
+	if s.retries.refused == nil {
+		return ErrorLine{}, false
+	}
+	return s.errorLine(s.retries.refused), true
 }

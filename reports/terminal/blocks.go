@@ -70,11 +70,11 @@ func (b *block) figures(t table.Table) {
 
 // histogram draws a bar for each range of latencies.
 func (b *block) histogram(h result.Histogram) {
-	const besideBar, widest = labelColumns + 21, 80
+	const besideBar, widest = labelColumns + 22, 80
 	labels := append([]string{"latency", h.Phase}, make([]string, len(h.Bars))...)
 	for i, bar := range h.Bars {
 		length := int(math.Round(bar.Length * float64(max(1, min(b.width(), widest)-besideBar))))
-		b.row(labels[i], "%9s  %7s  %s", bar.Label, bar.Share, b.style.paint(strings.Repeat("■", length), cyan))
+		b.row(labels[i], "%10s  %7s  %s", bar.Label, bar.Share, b.style.paint(strings.Repeat("■", length), cyan))
 	}
 }
 

@@ -24,8 +24,11 @@
   const phone = () => window.innerWidth < 640;
   const thousands = (v) => v == null ? "–" : Math.round(v).toLocaleString("en-US");
   const duration = (v) => v == null ? "–" : v >= 1 ? +v.toPrecision(3) + " s" : v >= 1e-3 ? +(v * 1e3).toPrecision(3) + " ms" : +(v * 1e6).toPrecision(3) + " µs";
-  const seconds = (v) => v == null ? "–" : +v.toFixed(2) + " s";
-  const times = data.ok.map((_, i) => (i + 0.5) * data.step);
+  const perSecond = (v) => v != null && v < 10 ? String(+v.toPrecision(3)) : thousands(v);
+  const seconds = (v) => v == null ? "–" : +(Math.abs(v) < 1 ? v.toPrecision(3) : v.toFixed(2)) + " s";
+  // The middles of the columns. The last one may be shorter than the others.
+  const times = data.faces.due.max.exact.map((_, i) => (i * data.step + Math.min((i + 1) * data.step, data.length)) / 2);
+  const timeScale = () => ({ time: false, range: (_, a, b) => times.length < 2 ? [0, data.length] : [a === times[0] ? 0 : a, b === times.at(-1) ? data.length : b] });
 
   // One zoom for all: the charts share their horizontal scale, and the lanes follow.
   const charts = [];
@@ -157,38 +160,71 @@
   }
 
   function rate() {
-    const e = $("rate");
+    const e = $("rate"), paths = uPlot.paths.stepped({ align: 1 });
+    const toLastEdge = (values) => [...values, values.at(-1)];
     const u = new uPlot({
-      ...base(e, phone() ? 170 : 210, thousands),
-      scales: { x: { time: false, range: (_, a, b) => [a === times[0] ? 0 : a, b === times[times.length - 1] ? data.length : b] }, y: { range: (_, a, b) => [0, Math.max(1, b * 1.06)] } },
+      ...base(e, phone() ? 170 : 210, perSecond),
+      scales: { x: { time: false }, y: { range: (_, a, b) => [0, Math.max(1, b * 1.06)] } },
       series: [
         { label: language.word("time"), value: (_, v) => seconds(v) },
-        line(language.word("planned"), "dim", thousands, { dash: [4, 3], width: 1 }),
-        line(language.word("ok/s"), "ok", thousands, { fill: color("ok") + "22" }),
-        line(language.word("unknown"), "info", thousands, { dash: [7, 2] }),
-        line(language.word("fail"), "fail", thousands, { dash: [2, 2] }),
+        line(language.word("planned"), "dim", perSecond, { paths, dash: [4, 3], width: 1 }),
+        line(language.word("ok/s"), "ok", perSecond, { paths, fill: color("ok") + "22" }),
+        line(language.word("unknown"), "info", perSecond, { paths, dash: [7, 2] }),
+        line(language.word("fail"), "fail", perSecond, { paths, dash: [2, 2] }),
       ],
       hooks: { drawClear: [bands], setScale: [(u, key) => { if (key === "x") zoomed(u); }] },
-    }, [times, data.due, data.ok, data.info, data.fail], e);
+    }, [data.edges, ...[data.due, data.ok, data.info, data.fail].map(toLastEdge)], e);
     u.shared = true;
     return u;
   }
 
-  const faceData = () => [times, data.faces[face].p50, data.faces[face].p99, data.faces[face].max];
+  // A percentile that operations without a response reach is a lower bound. Its line has a gap there, and a triangle marks the bound.
+  // source returns the percentile's exact values and its bounds.
+  function percentile(label, name, format, source, more) {
+    const bound = (i) => i == null ? null : source().atLeast[i];
+    const value = (_, v, __, i) => bound(i) == null ? format(v) : "≥ " + format(bound(i));
+    const alone = () => source().exact.flatMap((v, i, all) => v != null && all[i - 1] == null && all[i + 1] == null ? [i] : []);
+    const points = { show: false, filter: alone, size: 3, fill: color(name) }; // a value between two gaps has no line
+    return { ...line(label, name, format, more), value, points, source, colorName: name };
+  }
+  function triangles(u) {
+    const { ctx, bbox } = u, r = 3 * devicePixelRatio;
+    ctx.save();
+    ctx.setLineDash([]);
+    ctx.lineWidth = devicePixelRatio;
+    for (const series of u.series.filter((s) => s.source && s.show)) {
+      ctx.strokeStyle = color(series.colorName);
+      ctx.beginPath();
+      series.source().atLeast.forEach((v, i) => {
+        const x = u.valToPos(u.data[0][i], "x", true);
+        if (v == null || x < bbox.left - 1 || x > bbox.left + bbox.width + 1) return;
+        const y = u.valToPos(v, "y", true);
+        ctx.moveTo(x - r, y);
+        ctx.lineTo(x + r, y);
+        ctx.lineTo(x, y - 2 * r);
+        ctx.closePath();
+      });
+      ctx.stroke();
+    }
+    ctx.restore();
+  }
+  const valuesOf = (l) => [...l.exact, ...l.atLeast].filter((v) => v != null);
+
+  const faceData = () => [times, ...["p50", "p99", "max"].map((name) => data.faces[face][name].exact)];
   function latencies() {
     const e = $("heat");
-    const top = Math.max(...["due", "send"].flatMap((f) => data.faces[f].max), 0.01);
+    const top = Math.max(...["due", "send"].flatMap((f) => valuesOf(data.faces[f].max)), 0.01);
     const ceiling = 10 ** Math.ceil(Math.log10(top * 1.05));
     const u = new uPlot({
       ...base(e, phone() ? 220 : 280, duration, decades),
-      scales: { x: { time: false, range: (_, a, b) => [a === times[0] ? 0 : a, b === times[times.length - 1] ? data.length : b] }, y: { distr: 3, range: [low, ceiling] } },
+      scales: { x: timeScale(), y: { distr: 3, range: [low, ceiling] } },
       series: [
         { label: language.word("time"), value: (_, v) => seconds(v) },
-        line("p50", "ok", duration),
-        line("p99", "fg", duration, { dash: [6, 2] }),
-        line(language.word("max"), "fail", duration, { dash: [2, 2], width: 1 }),
+        percentile("p50", "ok", duration, () => data.faces[face].p50),
+        percentile("p99", "fg", duration, () => data.faces[face].p99, { dash: [6, 2] }),
+        percentile(language.word("max"), "fail", duration, () => data.faces[face].max, { dash: [2, 2], width: 1 }),
       ],
-      hooks: { drawClear: [bands, heat], setScale: [(u, key) => { if (key === "x") zoomed(u); }] },
+      hooks: { drawClear: [bands, heat], draw: [triangles], setScale: [(u, key) => { if (key === "x") zoomed(u); }] },
     }, faceData(), e);
     u.shared = true;
     return u;
@@ -202,7 +238,7 @@
     const colors = ["ok", "fail", "fg"], dashes = [[], [6, 2], [2, 2]];
     const u = new uPlot({
       ...base(e, 160, format), axes: axes(format, left() + 6, { space: 28 }),
-      scales: { x: { time: false, range: (_, a, b) => [a === times[0] ? 0 : a, b === times[times.length - 1] ? data.length : b] }, y: { range: (_, a, b) => [0, b > 0 ? b * 1.06 : 1] } },
+      scales: { x: timeScale(), y: { range: (_, a, b) => [0, b > 0 ? b * 1.06 : 1] } },
       series: [{ label: language.word("time"), value: (_, v) => seconds(v) },
         ...chart.nodes.map((node, i) => line(node, colors[i % 3], format, { dash: dashes[(i + Math.floor(i / 3)) % 3] }))],
       hooks: { drawClear: [bands], setScale: [(u, key) => { if (key === "x") zoomed(u); }] },
@@ -218,21 +254,27 @@
   function curve() {
     const e = $("curve"), set = data.ops[op] || {};
     const names = Object.keys(looks).filter((n) => set[n]);
+    e.textContent = names.length ? "" : "–";
+    if (!names.length) return null;
     const ms = (v) => v == null ? "–" : duration(v / 1e3);
     const percent = (x) => +(100 * (1 - 1 / x)).toFixed(4) + " %";
-    const most = data.axis.filter((_, i) => names.some((n) => set[n][i] != null));
+    const count = 1 + data.axis.findLastIndex((_, i) => names.some((n) => (set[n].exact[i] ?? set[n].atLeast[i]) != null));
+    const values = names.flatMap((n) => valuesOf(set[n])).filter((v) => v > 0);
+    const range = values.length ? [10 ** Math.floor(Math.log10(Math.min(...values))), 10 ** Math.ceil(Math.log10(Math.max(...values) * 1.3))] : [1, 10];
+    const label = (name) => name.split(" ").reverse().map((part) => language.word(named[part])).join(", ");
     const a = axes(ms, left(), decades);
     a[0].values = (_, at) => at.map((v) => v == null ? "" : percent(v));
-    a[0].splits = () => [1, 10, 100, 1e3, 1e4, 1e5].filter((v) => v <= most[most.length - 1] * 1.01);
+    a[0].splits = () => [1, 10, 100, 1e3, 1e4, 1e5].filter((v) => v <= Math.max(10, data.axis[count - 1] * 1.01));
     a[0].filter = (_, splits) => splits;
     a[0].grid = { stroke: color("line"), width: 1 };
     return new uPlot({
       ...base(e, phone() ? 220 : 260, ms), axes: a, padding: [10, 30, 0, 0],
       cursor: { drag: { x: true, y: false }, points: { size: 6 } },
-      scales: { x: { time: false, distr: 3, range: (_, a, b) => [a, Math.max(b, 10)] }, y: { distr: 3 } },
+      scales: { x: { time: false, distr: 3, range: (_, a, b) => [a, Math.max(b, 10)] }, y: { distr: 3, range } },
+      hooks: { draw: [triangles] },
       series: [{ label: "p", value: (_, v) => v == null ? "–" : percent(v) },
-        ...names.map((n) => line(n.split(" ").reverse().map((part) => language.word(named[part])).join(", "), looks[n][0], ms, { dash: looks[n][1], spanGaps: false }))],
-    }, [data.axis.slice(0, most.length), ...names.map((n) => set[n].slice(0, most.length))], e);
+        ...names.map((n) => percentile(label(n), looks[n][0], ms, () => set[n], { dash: looks[n][1], spanGaps: false }))],
+    }, [data.axis.slice(0, count), ...names.map((n) => set[n].exact.slice(0, count))], e);
   }
 
   function pressed(group, button) {
@@ -256,7 +298,7 @@
     const b = document.createElement("button");
     b.type = "button";
     b.textContent = name;
-    b.onclick = () => { op = name; pressed($("ops"), b); percentiles.destroy(); percentiles = curve(); };
+    b.onclick = () => { op = name; pressed($("ops"), b); percentiles?.destroy(); percentiles = curve(); };
     b.setAttribute("aria-pressed", name === op);
     $("ops").append(b);
   }

@@ -15,7 +15,7 @@ import (
 // The most rows of errors. The last one sums up the rest.
 const briefErrors, fullErrors = 3, 50
 
-// errors has the classes of errors, the most common first.
+// errors has the classes of errors, the most common first. The refusals that only members' figures count follow them.
 func (b *builder) errors() table.Table {
 	t := table.Table{Title: "Errors", Columns: slices.Concat(
 		table.Keys("error"), table.Numbers("count"), table.Words("effect", "members"), table.Extras("from", "until"),
@@ -23,6 +23,9 @@ func (b *builder) errors() table.Table {
 	all := b.Errors
 	if most := b.limit(briefErrors, fullErrors); len(all) > most {
 		all = append(all[:most-1:most-1], sum(all[most-1:]))
+	}
+	if refusals, retried := summary.Refusals(b.Summary); retried {
+		all = append(slices.Clip(all), refusals)
 	}
 	for _, e := range all {
 		effect := "unknown"

@@ -28,7 +28,17 @@ func (b *builder) members() table.Table {
 			t.Rows = append(t.Rows, append([]table.Cell{{Text: summary.Clip(string(m.Node), 40), Weight: gap.Value}, {Text: b.release(m.Node)}}, figures...))
 		}
 	}
-	return t.WithoutEmptyColumns()
+	return b.withAttempts(t).WithoutEmptyColumns()
+}
+
+// withAttempts renames the members' errors if they include attempts that clients didn't see as errors.
+func (b *builder) withAttempts(t table.Table) table.Table {
+	if _, retried := summary.Refusals(b.Summary); !retried && !b.Meta.Failover || len(t.Rows) == 0 {
+		return t
+	}
+	t.Columns[slices.Index(t.Columns, table.Column{Name: "errors"})].Name = "failed attempts"
+	t.Notes = append(t.Notes, "failed attempts = a member's errors, with the refused connections that clients retried")
+	return t
 }
 
 // release returns the release that a member was last moved to, or "" if it kept its own.
@@ -49,5 +59,5 @@ func (b *builder) membersByPhase() table.Table {
 			t.Rows = append(t.Rows, b.speedRows(summary.Clip(string(m.Node), 40), "all", phases, string(m.Node))...)
 		}
 	}
-	return t.WithoutEmptyColumns()
+	return b.withAttempts(t).WithoutEmptyColumns()
 }
