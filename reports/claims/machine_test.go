@@ -90,8 +90,12 @@ func TestTheMachineOnlyExcusesItsOwnDelay(t *testing.T) {
 	twoStalls := claims.Facts{Recording: puts(func(due time.Duration) time.Duration {
 		return max(stallingUntil(12*time.Second)(due), stallingUntil(12*time.Second)(due-10*time.Second))
 	})}
+	lags := putsTimingOut(time.Minute, stallingUntil(15*time.Second)).Latency(latency.All, latency.All, latency.Due)
+	lagging := claims.Facts{Recording: steady.Recording, WatchLag: lags}
 	quickErrors := claims.Facts{Recording: putsTimingOut(millisecond, func(time.Duration) time.Duration { return time.Hour })}
-	slowWakeups := eachSecond(0, 31, delay.Interval{Others: 2 * time.Second, Waited: 3 * time.Second, Wakeups: 10_000})
+	slowWakeups := eachSecond(0, 31, delay.Interval{Others: 2 * time.Second, Waited: 3 * time.Second, MemberWaited: time.Second, Wakeups: 10_000})
+	// The threads' waits add up to more than a second each second, but no member waits for a third of it.
+	manyThreads := eachSecond(0, 31, delay.Interval{Others: 2 * time.Second, Waited: 1400 * millisecond, MemberWaited: 300 * millisecond, Wakeups: 1500})
 	paused := eachSecond(10, 12, delay.Interval{Late: time.Second, LongestLate: 2 * time.Second})
 	jitter := eachSecond(0, 31, delay.Interval{Late: 20 * millisecond, LongestLate: 5 * millisecond})
 	hiccups := eachSecond(0, 31, delay.Interval{Disk: 2 * millisecond, LongestSync: millisecond})
@@ -124,6 +128,9 @@ func TestTheMachineOnlyExcusesItsOwnDelay(t *testing.T) {
 		"a pause of Whitewater":              {stall, paused, "max < 25ms", "Whitewater got no CPU time for 2"},
 		"a second stall without a pause":     {twoStalls, paused, "max < 25ms", ""},
 		"a stall beside short pauses":        {stall, jitter, "max < 1s", ""},
+		"a stall beyond the measured waits":  {stall, manyThreads, "max < 300ms", ""},
+		"a stall within the measured waits":  {stall, manyThreads, "max < 1.5s", "other programs"},
+		"a watch beyond the measured waits":  {lagging, manyThreads, "watch.lag.p99 < 1s", ""},
 		"a stall at another time":            {stall, diskStalled(20, 22), "max < 25ms", ""},
 		"a stall by the store's own writes":  {stall, ownWrites, "max < 25ms", ""},
 		"a shortfall during a disk stall":    {stall, diskStalled(10, 12), "sustained >= 100/s", "its disk stalled"},

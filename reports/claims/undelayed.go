@@ -120,7 +120,9 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 			rank := float64(slower+w.count/2) / float64(all)
 			added := d.Of(delay.Request{Latency: took, Quantile: j.quantile(), Slower: rank * d.Share(step), Rate: r.Offered})
 			slower += w.count
-			undelayed = append(undelayed, wait{float64(max(0, took-added-queued[i])), w.count})
+			// The waits that made the queue grow in this second are among those that were added.
+			excused := max(queued[i]+added, queued[i+1])
+			undelayed = append(undelayed, wait{float64(max(0, took-excused)), w.count})
 		}
 	}
 	return undelayed
@@ -129,10 +131,11 @@ func (j *Judged) undelayedLatencies(f Facts) (undelayed []wait) {
 // drainTime is how long a stall may still delay new requests without leaving a standing queue.
 const drainTime = 250 * time.Millisecond
 
-// queuedByMachine returns for each second how long its requests may have queued behind work that the machine had held up earlier. Even the
-// fastest request of a second waits in a standing queue, so that one shows its length (Nichols and Jacobson 2012, "Controlling Queue Delay").
+// queuedByMachine returns for the start of each second, and for the end of the last, how long a request may have queued behind work that the
+// machine had held up earlier. Even the fastest request of a second waits in a standing queue, so that one shows its length (Nichols and
+// Jacobson 2012, "Controlling Queue Delay").
 func queuedByMachine(f Facts, numbers []int, s sample) []time.Duration {
-	r, queued := f.Recording, make([]time.Duration, len(numbers))
+	r, queued := f.Recording, make([]time.Duration, len(numbers)+1)
 	if !r.Open { // a closed loop has no backlog
 		return queued
 	}
@@ -148,13 +151,13 @@ func queuedByMachine(f Facts, numbers []int, s sample) []time.Duration {
 	// The machine is only blamed for as much of the queue's growth as it has delayed the store at that time.
 	var standing, carried, since time.Duration
 	for i, number := range numbers {
-		from, before := r.Start+time.Duration(number)*time.Second, carried
+		from := r.Start + time.Duration(number)*time.Second
 		if fastest[i] > 0 { // timeouts don't show how long a queue is
 			growth := max(0, fastest[i]-unqueued-standing)
 			standing = fastest[i] - unqueued
-			carried, since = min(standing, carried+min(growth, f.Delays.During(since, from+time.Second).Capacity)), from
+			carried, since = min(standing, carried+min(growth, f.Delays.During(since, from+time.Second).Member)), from
 		}
-		queued[i] = max(before, carried)
+		queued[i+1] = carried
 	}
 	return queued
 }

@@ -21,6 +21,8 @@ type Delay struct {
 	// Requests is the time for which a request may have been held up if it lasted for the whole span. It includes the queues that waits cause.
 	Requests time.Duration
 
+	// MemberPeak is the share of the worst interval for which a member was held up.
+	MemberPeak float64
 	// Waited is the sum of all threads' waits for a CPU.
 	Waited time.Duration
 	// Wakeup is the mean wait for a CPU in the worst interval.
@@ -82,7 +84,7 @@ func (d *Delay) add(in Delay, overlap time.Duration) {
 	d.Waited += scale(in.Waited, part)
 	d.Others += scale(in.Others, part)
 	d.Stolen += scale(in.Stolen, part)
-	d.Wakeup = max(d.Wakeup, in.Wakeup)
+	d.Wakeup, d.MemberPeak = max(d.Wakeup, in.Wakeup), max(d.MemberPeak, in.Share(in.Member))
 	d.LongestSync, d.LongestLate = max(d.LongestSync, in.LongestSync), max(d.LongestLate, in.LongestLate)
 }
 
@@ -150,7 +152,14 @@ func (d Delay) Of(r Request) time.Duration {
 	if r.Slower <= d.Share(affected+r.Latency) {
 		added += d.LongestLate
 	}
-	return min(r.Latency, added)
+	return min(r.Latency, added, d.measuredWhileOpen(r.Latency)+min(waits, d.Waited))
+}
+
+// measuredWhileOpen returns for how long a member or Whitewater may have been held up while a request was open. Delays are recorded by
+// the second, so that includes all of those in its first and last one.
+func (d Delay) measuredWhileOpen(latency time.Duration) time.Duration {
+	heldUp := min(d.Member, scale(latency+2*time.Second, d.MemberPeak))
+	return max(heldUp, d.LongestSync, d.LongestLate)
 }
 
 // unprobed is the time between two syncs of the disk probe, in which other requests may have met the same trouble.
