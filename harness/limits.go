@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // reserve fits a plan to the machine's limits, and waits until the runs beside it leave room. Simulations and stores inside this process
@@ -37,8 +38,22 @@ func (cfg Config) demand(plan *Plan) demand.Run {
 		Direct:     spec.Direct,
 		Networks:   cfg.Scenario.Target.Net,
 		TargetFile: cfg.Client != nil && traits.Of(cfg.Scenario.Target.Name).Has(traits.Described), // one with api: etcd has etcd's clients
-		Elastic:    cfg.Scenario.Load.Clients.Most > plan.Meta.Clients,
+		Elastic:    isElastic(cfg.Scenario),
 	}
+}
+
+// isElastic reports whether a scenario leaves the number of clients open for all of its workloads.
+func isElastic(s *scenarios.Scenario) bool {
+	for _, workload := range s.Load.Workloads {
+		count, own := s.Load.OwnClients[workload]
+		if !own {
+			count = s.Load.Clients
+		}
+		if count.Most <= count.For(s.Target.Nodes) {
+			return false
+		}
+	}
+	return true
 }
 
 func (cfg Config) transport() demand.Transport {

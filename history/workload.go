@@ -3,6 +3,7 @@ package history
 import (
 	"math"
 	"slices"
+	"strings"
 )
 
 // Workload describes one of several workloads that a run has sent side by side. Its fields mean the same as those of Meta, which has their
@@ -37,6 +38,17 @@ func (m *Meta) WorkloadOf(op *Op) *Workload {
 // FindWorkload returns the number of the workload with a name, or 0 if Workloads doesn't have it.
 func (m *Meta) FindWorkload(name string) WorkloadNumber {
 	return WorkloadNumber(1 + slices.IndexFunc(m.Workloads, func(w Workload) bool { return w.Name == name }))
+}
+
+// WorkloadNames returns the workloads whose operations the history tells apart: those of Workloads, or the only one.
+func (m *Meta) WorkloadNames() (names []string) {
+	for _, w := range m.Workloads {
+		names = append(names, w.Name)
+	}
+	if names == nil && m.Workload != "" && !strings.Contains(m.Workload, "+") {
+		return []string{m.Workload}
+	}
+	return names
 }
 
 // InClosedLoop reports whether the client of an operation of the load would have sent its next one sooner if this one had returned sooner.

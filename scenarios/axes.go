@@ -9,11 +9,18 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// SetAxis adds an axis, in place of any with the same path. Each value has the form that Scenario.Set takes.
+// SetAxis adds an axis, in place of any with the same path. Each value has the form that Scenario.Set takes. Values such as
+// reads=0,puts=5/s may have been split at their commas.
 func (m *Matrix) SetAxis(path string, values []string, names Names) error {
 	f, allowed := axisField(path, names)
 	if f == nil {
 		return Unknown("field", path, allowed)
+	}
+	if takesWorkloads(f) {
+		var err error
+		if values, err = joinWorkloads(values); err != nil {
+			return err
+		}
 	}
 	axis := Axis{Path: path}
 	for i, text := range values {
@@ -45,7 +52,7 @@ func (v axes) read(p *parser, n *yaml.Node) {
 			return
 		}
 		axis := Axis{Path: key.Value}
-		for _, item := range content.Content {
+		for _, item := range axisItems(p, key.Value, content, v.names) {
 			if set, ok := trySetting(p, key, resolve(item), v.names); ok {
 				axis.Values = append(axis.Values, set.Setting)
 			}
@@ -63,7 +70,11 @@ func trySetting(p *parser, key, content *yaml.Node, names Names) (setting, bool)
 	}
 	before, content := len(p.problems), f.expandNone(content)
 	p.enter(key.Value, content, func() { f.value.read(p, content) })
-	return setting{key.Value, Setting{written(content), content}}, len(p.problems) == before
+	text := written(content)
+	if takesWorkloads(f) && content.Kind == yaml.MappingNode {
+		text = oneLine(content)
+	}
+	return setting{key.Value, Setting{text, content}}, len(p.problems) == before
 }
 
 // written returns a value as short text: a word, several joined by commas, or none.

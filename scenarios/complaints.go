@@ -113,7 +113,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 	}
 	if limit := s.Load.MaxRate; limit > 0 && limit < 1 {
 		say("load.max-rate", "expected at least 1/s, got %v", limit)
-	} else if limit > 0 && len(s.Claims) > 0 && (s.Load.Rate == 0 || s.Load.Rate >= limit) {
+	} else if limit > 0 && len(s.Claims) > 0 && (s.Load.hasRateOfZero() || s.Load.TotalRate() >= limit) {
 		say("load.max-rate", "can't be used with claims unless it is above load.rate, because dropped operations would hide latency; lower load.rate instead")
 	}
 	if s.Load.Timeout <= 0 {
@@ -150,6 +150,7 @@ func (s *Scenario) complaints(names Names) (all []complaint) {
 			s.checkTargetExists("faults.random", entry, Step{Do: name, Target: words[1]}, say)
 		}
 	}
+	s.checkOwnValues(say)
 	s.checkRepeat(say)
 	s.checkStorm(say)
 	s.checkFinding(say)

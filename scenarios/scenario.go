@@ -84,7 +84,7 @@ type Load struct {
 	Program        []string       // the steps of one client, in place of the workloads and the faults (docs/PROGRAMS.md)
 	Mix            map[string]int // weights of the operation types; empty = the workload's default
 	Mixes          []MixChange    // changes of the mix during the measured load
-	Rate           units.Rate     // planned operations per second of all clients; 0 = closed loop
+	Rate           units.Rate     // planned operations per second of all workloads that aren't in OwnRates; 0 = closed loop
 	Stages         []Stage        // changes of the rate during the measured load
 	MaxRate        units.Rate     // limits all requests together, including probes and final reads; 0 = no limit
 	Adaptive       bool           // the limit follows the store's capacity
@@ -118,6 +118,10 @@ type Load struct {
 	FirstPage      bool          // a benchmark's ranges ask for all of its keys, and get the first Limit of them
 	CountOnly      bool          // a benchmark's ranges only return the number of their keys
 	KeysOnly       bool          // a benchmark's ranges return no values
+
+	// OwnRates and OwnClients are those of single workloads, by name. The other workloads share Rate and Clients evenly.
+	OwnRates   map[string]units.Rate
+	OwnClients map[string]units.Count
 }
 
 // MixChange replaces the mix at a time after the start of the load.

@@ -26,6 +26,8 @@ const benchHelp = "Measure throughput and latency. The default scenario is " + b
 	"The load is an open loop: operations have planned start times, and latency is measured from those times, which avoids\n" +
 	"coordinated omission. With --rate 0 it is a closed loop, and every report says so. --find-max searches for the highest\n" +
 	"rate at which all claims are met.\n\n" +
+	"Each workload can have its own rate and clients, as in --rate reads=0,watch-latency=50/s --clients reads=64. A claim selects\n" +
+	"one as in read.p99{workload=reads}, and --find-max raises those without a fixed rate.\n\n" +
 	"COMMAND is a subcommand of etcd's benchmark tool, with the same defaults: put, range KEY [END], txn-put, txn-mixed, stm,\n" +
 	"lease-keepalive, watch, watch-latency, or watch-get. A built-in scenario with --total also runs as a closed loop without\n" +
 	"a warm-up, unless you give --rate or --warmup. YCSB's workloads are the scenarios ycsb-a to ycsb-f.\n\n" +
@@ -44,6 +46,7 @@ func benchCommand(a *app) *cobra.Command {
 		Short: "Measure throughput and latency",
 		Long:  benchHelp,
 		Example: "  whitewater bench bench-reads --rate 2000/s --claim 'read.p99 < 25ms'\n" +
+			"  whitewater bench --workload reads,watch-latency --rate reads=0,watch-latency=50/s\n" +
 			"  whitewater bench bench-puts --simulate --base main",
 		Args:              cobra.MaximumNArgs(3),
 		ValidArgsFunction: completeScenarios,
@@ -177,7 +180,7 @@ func (o *overrides) unpace(l *scenarios.Load) {
 	if !o.has("load.rate") && len(l.Stages) == 0 {
 		l.Rate = 0
 	}
-	if l.Rate == 0 && len(l.Stages) == 0 && !o.has("load.arrival") {
+	if l.TotalRate() == 0 && len(l.Stages) == 0 && !o.has("load.arrival") {
 		l.Arrival = scenarios.Default().Load.Arrival
 	}
 	if !o.has("load.warmup") {

@@ -153,10 +153,13 @@ func (v *overrideValue) Set(text string) error {
 		return errors.New("a run tests one store")
 	}
 	if v.path == "load.mix" && v.setByOtherFlag(v.path) {
-		return errTwoMixes
+		return runner.ErrTwoMixes
 	}
 	if v.path == "load.rate" && strings.Contains(text, "=") {
-		return v.setRates(text)
+		var err error
+		if text, err = v.addNamedRates(text); err != nil {
+			return err
+		}
 	}
 	text = v.prefix + text
 	if runner.FlagOf(v.path).List {

@@ -184,6 +184,7 @@ func probeOf(s *scenarios.Scenario, kinds int) *scenarios.Scenario {
 	if l := &probe.Load; len(l.Requests) == 0 {
 		l.Rate, l.Arrival, l.Stages, l.Mixes, l.Total, l.Warmup = rate, "constant", nil, nil, 0, time.Second
 		l.Clients, l.Conns = units.Count{N: s.Target.Nodes * len(l.Workloads)}, 0
+		l.OwnRates, l.OwnClients = nil, nil
 		l.Duration = time.Duration(float64(3*tries*s.Target.Nodes*min(kinds, mostKinds))/rate+1) * time.Second
 		l.Keys.KeySpace = min(l.Keys.KeySpace, mostKeys)
 	}

@@ -30,6 +30,9 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	if err := c.applyConfigFile(req); err != nil {
 		return failure.Usage(err)
 	}
+	if err := c.fitWorkloads(req, &written.Load); err != nil {
+		return err
+	}
 	chooseLevel(req, &s.Load, store)
 	if err := checkLinearizable(req, &s.Load, store); err != nil {
 		return failure.Usage(err)
@@ -85,7 +88,7 @@ func (c *Checked) noteConns(req *Request, store *target.Store) {
 		return
 	}
 	chosen := req.Has("load.conns") || req.ownFile()
-	if chosen && s.Load.Conns > 0 && s.Load.Conns < s.Load.Clients.For(s.Target.Nodes) {
+	if chosen && s.Load.Conns > 0 && s.Load.Conns < s.Load.TotalClients(s.Target.Nodes) {
 		c.note("load.conns doesn't limit the connections: with api: %s, each open request needs one; limit them with --clients", store.Described.Protocol)
 	}
 }

@@ -23,11 +23,7 @@ func CheckClaimedMembers(s *scenarios.Scenario, size int) error {
 		if c.Member == "" || slices.Contains(members, c.Member) {
 			continue
 		}
-		place := ""
-		if c.File != "" {
-			place = fmt.Sprintf("scenario %s:%d: ", c.File, c.Line)
-		}
-		return failure.Usagef("%sclaim %q: there is no member %s, only %s", place, c.Expr, c.Member, verdict.NodeList(members))
+		return failure.Usagef("%sclaim %q: there is no member %s, only %s", placeOf(c), c.Expr, c.Member, verdict.NodeList(members))
 	}
 	return nil
 }

@@ -118,11 +118,11 @@ func pacedWorkload(s *scenarios.Scenario, _ string) string {
 }
 
 func openLoop(s *scenarios.Scenario, _ string) string {
-	return when(s.Load.Rate == 0 && len(s.Load.Stages) == 0, "a closed loop has no arrival schedule; add a --rate above 0")
+	return when(s.Load.TotalRate() == 0 && len(s.Load.Stages) == 0, "a closed loop has no arrival schedule; add a --rate above 0")
 }
 
 func clientPerWorkload(s *scenarios.Scenario, _ string) string {
-	needed := len(s.Load.Workloads)
+	needed := len(s.Load.SharingClients())
 	return when(s.Load.Clients.For(s.Target.Nodes) < needed, "each of the %d workloads needs its own client", needed)
 }
 
@@ -136,7 +136,7 @@ func returnedKeys(s *scenarios.Scenario, _ string) string {
 }
 
 func clientPerConnection(s *scenarios.Scenario, _ string) string {
-	tooMany := s.Load.Conns > s.Load.Clients.For(s.Target.Nodes)
+	tooMany := s.Load.Conns > s.Load.TotalClients(s.Target.Nodes)
 	return when(tooMany, "a client uses one connection, so it needs at least --clients %d", s.Load.Conns)
 }
 

@@ -195,6 +195,9 @@ func (r *Runner) checkClaimsApply(s *scenarios.Scenario) error {
 			return failure.Usagef("the claim %q would count the requests that load.give-up cancels; set that to 0, or use fail_rate", c.Expr)
 		}
 	}
+	if err := checkClaimedWorkloads(s); err != nil {
+		return err
+	}
 	if !r.knowsMembers(s) {
 		return nil
 	}

@@ -29,7 +29,9 @@ type Claim struct {
 	Limit  float64
 	Unit   Unit
 	Member history.NodeID // the only one that counts; "" = all
-	Base   string         // the phase that a Ratio is relative to
+	// Workload is the name of the only one that counts; "" = all.
+	Workload string
+	Base     string // the phase that a Ratio is relative to
 
 	HeldRate bool // see scenarios.Claim
 }
@@ -190,7 +192,7 @@ func withDefaults(name string) string {
 	return name[:last] + cmp.Or(synonyms[name[last:]], name[last:])
 }
 
-// phase reads what is in braces: a phase, a time window, and a member, as in {quiet, 10s..20s, n2}.
+// phase reads what is in braces: a phase, a time window, a member, and a workload, as in {quiet, 10s..20s, n2, workload=reads}.
 func (p *parser) phase() *Error {
 	if p.at >= len(p.expr) || p.expr[p.at] != '{' {
 		return nil
@@ -211,6 +213,10 @@ func (p *parser) phase() *Error {
 			if err := p.member(text, at); err != nil {
 				return err
 			}
+		case strings.HasPrefix(text, workloadPrefix):
+			if err := p.workload(text, at); err != nil {
+				return err
+			}
 		case strings.Contains(text, ".."):
 			if err := p.window(text, at); err != nil {
 				return err
@@ -219,7 +225,8 @@ func (p *parser) phase() *Error {
 			p.claim.Phase = text
 		default:
 			return &Error{At: at, Len: len(text), Problem: fmt.Sprintf("unknown phase %q%s", text, spelling.Meant(text, phases)),
-				Allowed: strings.Join(phases, ", ") + map[bool]string{false: "; or a time, such as 10s..20s; or a member, such as n2"}[p.noWindow]}
+				Allowed: strings.Join(phases, ", ") + map[bool]string{false: "; or a time, such as 10s..20s; or a member, such as n2"}[p.noWindow] +
+					"; or workload=NAME"}
 		}
 	}
 	p.at++

@@ -27,7 +27,7 @@ func TestParseDifference(t *testing.T) {
 		" checks":                 `claim " checks", column 2: "checks" cannot be used in a claim about a difference (allowed: any other metric; violations are always compared)`,
 		"error_rate < 1%":         `claim "error_rate < 1%", column 14: "1%" is ambiguous: write a relative change with a + or - sign (allowed: +5%, -2%, +0%)`,
 		"read.p99 == +5%":         `claim "read.p99 == +5%", column 10: == is not possible for measurements (allowed: <, <=, >, >=)`,
-		"read.p99{calm} < +5%":    `claim "read.p99{calm} < +5%", column 10: unknown phase "calm" (allowed: quiet, faulty, recovery, all)`,
+		"read.p99{calm} < +5%":    `claim "read.p99{calm} < +5%", column 10: unknown phase "calm" (allowed: quiet, faulty, recovery, all; or workload=NAME)`,
 		"":                        "",
 		"read.p99{quiet} < +NaN%": "",
 	} {

@@ -30,6 +30,9 @@ func (c Claim) Name() string {
 	if c.Member != "" {
 		scope = append(scope, memberPrefix+string(c.Member))
 	}
+	if c.Workload != "" {
+		scope = append(scope, workloadPrefix+c.Workload)
+	}
 	if scope == nil {
 		return name
 	}
@@ -101,6 +104,13 @@ func Figures(f Facts, stated []Claim) map[string]units.Quantity {
 			add(c, own)
 		}
 	}
+	for _, workload := range f.Recording.Workloads {
+		own := f
+		own.histograms = map[[2]string]*latency.Histogram{}
+		for _, c := range workloadSubjects(workload) {
+			add(c, own)
+		}
+	}
 	f.histograms = map[[2]string]*latency.Histogram{}
 	measuredAs := map[string]string{} // for a set of operations, the first name that stood for it
 	for _, c := range Subjects(f.Recording.Ops) {
@@ -151,7 +161,8 @@ func memberSubjects(member history.NodeID, phases []string) (all []Claim) {
 // figure measures what a claim is about, with the function that also judges it.
 func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	m := c.Metric
-	if m.Unit == Truth || f.Work != nil && !m.Counted && !m.Timeless {
+	unmeasured := c.Workload != "" && f.findWorkload(c.Workload) == nil
+	if unmeasured || m.Unit == Truth || f.Work != nil && !m.Counted && !m.Timeless {
 		return quantity, false
 	}
 	j := c.measure(c.narrow(f))

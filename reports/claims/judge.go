@@ -65,7 +65,7 @@ type Judged struct {
 type Facts struct {
 	Recording       *latency.Recording
 	Part            func(from, to time.Duration) *latency.Recording // a part of the load, measured alone
-	OfMember        func(latency.Window) *latency.Recording         // the same for a window that names a member
+	OfMember        func(latency.Window) *latency.Recording         // the same for a window that names a member or a workload
 	Recoveries      []Recovery
 	Failovers       []Recovery
 	CatchUps        []Recovery // one for each member that a fault affected
@@ -111,6 +111,8 @@ type Facts struct {
 	Withheld string
 	// Members are those of the cluster; nil = they aren't known.
 	Members []history.NodeID
+	// Workloads are those whose operations the history tells apart.
+	Workloads []Workload
 	// Busy says what took processor time from the store. It acts like Crowded.
 	//
 	// Deprecated: Use Crowded.
@@ -140,6 +142,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	if c.Member != "" && len(f.Members) > 0 && !slices.Contains(f.Members, c.Member) {
 		j.unknown("there is no member %s, only %s", c.Member, verdict.NodeList(f.Members))
 	}
+	j.doubtWorkload(f)
 	if f.Withheld != "" {
 		j.doubt(bounds.Whitewater, bounds.Unlimited, f.Withheld)
 	}
@@ -192,6 +195,9 @@ func (c Claim) place() string {
 	}
 	if c.Member != "" {
 		part += " on " + string(c.Member)
+	}
+	if c.Workload != "" {
+		part += " in workload " + c.Workload
 	}
 	if c.To == 0 {
 		return part

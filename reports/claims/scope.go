@@ -37,11 +37,11 @@ func (p *parser) member(text string, at int) *Error {
 	return wrong
 }
 
-// Partial reports whether the claim is limited to a time window or to a member.
-func (c Claim) Partial() bool { return c.To > 0 || c.Member != "" }
+// Partial reports whether the claim is limited to a time window, a member, or a workload.
+func (c Claim) Partial() bool { return c.To > 0 || c.Member != "" || c.Workload != "" }
 
 func (c Claim) window() latency.Window {
-	return latency.Window{From: c.From, To: c.To, Member: c.Member}
+	return latency.Window{From: c.From, To: c.To, Member: c.Member, Workload: c.Workload}
 }
 
 // Windows returns the parts of the load that claims are about.
@@ -50,14 +50,14 @@ func Windows(all []Claim) (windows []latency.Window) {
 		if c.To > 0 {
 			windows = append(windows, latency.Window{From: c.From, To: c.To})
 		}
-		if c.Member != "" { // a ratio also needs the member's whole load
-			windows = append(windows, c.window(), latency.Window{Member: c.Member})
+		if c.Member != "" || c.Workload != "" { // a ratio also needs their whole load
+			windows = append(windows, c.window(), latency.Window{Member: c.Member, Workload: c.Workload})
 		}
 	}
 	return windows
 }
 
-// narrow returns the facts of the claim's time window and member. A member's resource usage per operation is divided by the operations of
+// narrow returns the facts of the claim's time window, member, and workload. A member's resource usage per operation is divided by the operations of
 // the whole cluster, because it replicates all of them.
 func (c Claim) narrow(f Facts) Facts {
 	if c.To > 0 && f.Part != nil {
@@ -73,7 +73,7 @@ func (c Claim) narrow(f Facts) Facts {
 		f.Recording, f.Planned = f.OfMember(c.window()), nil
 		f.narrowGaps(c.Member)
 	}
-	return f
+	return c.narrowToWorkload(f)
 }
 
 // narrowGaps replaces the cluster's times without a successful operation with those of a member.

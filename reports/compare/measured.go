@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -124,10 +125,7 @@ func (c *Comparison) discountSampling(r *Row, m metric) {
 			return count
 		})
 	}
-	fellBehind := func(run Run) bool {
-		f := run.Document.Fidelity
-		return run.Document.Loop != "open" || f.Offered == 0 || f.Achieved < (1-min(c.Tolerance, .02))*f.Offered
-	}
+	fellBehind := func(run Run) bool { return !m.followsPlan(run.Document, 1-min(c.Tolerance, .02)) }
 	tail := m.Quantile
 	if m.Name == "mean" { // the slowest operations dominate its variation
 		tail = .99
@@ -293,4 +291,21 @@ func (r Row) ShowVerdict() string {
 		return "not worse"
 	}
 	return r.Verdict
+}
+
+// followsPlan reports whether open loops have sent all of the metric's operations, and got responses to a share of what they planned.
+func (m metric) followsPlan(d summary.Document, share float64) bool {
+	keptUp := func(loop string, offered, achieved float64) bool {
+		return loop == "open" && offered > 0 && achieved >= share*offered
+	}
+	if d.Loop != "mixed" {
+		return keptUp(d.Loop, d.Fidelity.Offered, d.Fidelity.Achieved)
+	}
+	for name, w := range d.ByWorkload {
+		sends := len(latency.Included(m.op, slices.Collect(maps.Keys(w.Ops)))) > 0
+		if sends && (m.workload == "" || m.workload == name) && !keptUp(w.Loop, w.Offered, w.Achieved) {
+			return false
+		}
+	}
+	return true
 }

@@ -15,11 +15,12 @@ import (
 // metric is something that runs are compared by.
 type metric struct {
 	claims.Metric
-	name   string // as in a claim
-	id     string // Row.Metric, if that isn't the name
-	op     string // "" = it isn't about an operation
-	figure string // its key in summary.Document.Delayed
-	value  func(Run) (units.Quantity, bool)
+	name     string // as in a claim
+	id       string // Row.Metric, if that isn't the name
+	op       string // "" = it isn't about an operation
+	workload string // "" = it is about all of them
+	figure   string // its key in summary.Document.Delayed
+	value    func(Run) (units.Quantity, bool)
 	// claimed says that the runs' own scenario has a claim about it.
 	claimed bool
 	// disturbed marks a rate or a latency during or after faults, which varies too much between runs for the usual rules.
@@ -204,7 +205,7 @@ func typicalMetric(op, statistic string, worked bool) metric {
 
 // claimedMetric is what a claim is about. A latency that a run hasn't stored is read from its histogram log.
 func claimedMetric(c claims.Claim) metric {
-	return metric{Metric: c.Metric, name: c.Name(), op: c.Op, figure: c.Name(), value: func(r Run) (units.Quantity, bool) {
+	return metric{Metric: c.Metric, name: c.Name(), op: c.Op, workload: c.Workload, figure: c.Name(), value: func(r Run) (units.Quantity, bool) {
 		quantity, known := r.Document.Measure(c.Name())
 		if known || c.Partial() || !c.Metric.PerOp || c.Metric.Unit != claims.Duration {
 			return quantity, known

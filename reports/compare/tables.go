@@ -23,6 +23,7 @@ func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
 	}
 	faults, members, errors := make([]table.Table, len(runs)), make([]table.Table, len(runs)), make([]table.Table, len(runs))
 	var ops []string
+	var ofWorkloads []workloadRow
 	phases := []string{""}
 	for i, run := range runs {
 		if run == nil {
@@ -30,42 +31,57 @@ func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
 		}
 		r := result.Brief(run)
 		faults[i], members[i], errors[i], ops = r.Faults, r.Members, r.Errors, distinct.Append(ops, run.Latency.Ops...)
+		for _, w := range run.Latency.Workloads {
+			for _, op := range w.Ops {
+				ofWorkloads = distinct.Append(ofWorkloads, workloadRow{w.Name, op})
+			}
+		}
 		if len(run.Faults) > 0 {
 			phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
 		}
 	}
 	whole := t.ByMetric(t.Metrics())
 	whole.Title = "Figures"
-	all := []table.Table{whole, operations(t, ops, phases), stack(t, runs, faults), stack(t, runs, members), stack(t, runs, errors)}
+	all := []table.Table{whole, operations(t, ops, phases, ofWorkloads), stack(t, runs, faults), stack(t, runs, members), stack(t, runs, errors)}
 	all = slices.DeleteFunc(all, func(one table.Table) bool { return len(one.Rows) == 0 })
 	last := &all[len(all)-1]
 	last.Notes = append(last.Notes, "≥ ≤ = only a bound", "– = not measured, or too few samples", "[n/m] = measured in only n of m runs")
 	return all
 }
 
-// operations has rows for each operation in each phase, and for the workload's own figures. If there are several groups, it only has their
-// medians, so that those are next to each other.
-func operations(t figures.Table, ops, phases []string) table.Table {
+// workloadRow is an operation of one of several workloads.
+type workloadRow struct{ workload, op string }
+
+// operations has rows for each operation in each phase and in each workload, and for the workloads' own figures. If there are several groups,
+// it only has their medians, so that those are next to each other.
+func operations(t figures.Table, ops, phases []string, ofWorkloads []workloadRow) table.Table {
 	columns := []string{"rate", "errors", "p50", "p90", "p99", "max", "mean"}
-	out := table.Table{Title: "Operations", Columns: slices.Concat(table.Keys("operation", "phase"), table.Keys(t.Axes...), table.Keys(""), table.Numbers(columns...))}
-	add := func(op, phase string) {
+	out := table.Table{Title: "Operations", Columns: slices.Concat(table.Keys("workload", "operation", "phase"), table.Keys(t.Axes...), table.Keys(""), table.Numbers(columns...))}
+	add := func(workload, op, phase string) {
+		scope := phase
+		if workload != "" {
+			scope = "workload=" + workload
+		}
 		var names []string
 		for _, column := range columns {
-			names = append(names, strings.TrimSuffix(op+"."+column+"{"+phase+"}", "{}"))
+			names = append(names, strings.TrimSuffix(op+"."+column+"{"+scope+"}", "{}"))
 		}
 		for _, row := range t.Rows(names, len(t.Groups) == 1) {
 			if slices.ContainsFunc(row[len(row)-len(names):], func(figure string) bool { return figure != table.Missing }) {
-				out.Add(append([]string{op, phase}, row...)...)
+				out.Add(append([]string{workload, op, phase}, row...)...)
 			}
 		}
 	}
 	for _, op := range ops {
 		for _, phase := range phases {
-			add(op, phase)
+			add("", op, phase)
 		}
 	}
-	add("watch.lag", "")
-	add("expiry.lag", "")
+	for _, row := range ofWorkloads {
+		add(row.workload, row.op, "")
+	}
+	add("", "watch.lag", "")
+	add("", "expiry.lag", "")
 	return out.WithoutEmptyColumns()
 }
 

@@ -75,7 +75,7 @@ type Slice struct {
 
 // Recording is a run's load, measured. Warm-up, final reads and the nemesis's own probes are not in it.
 type Recording struct {
-	Open   bool          // an open loop; in a closed one due and send are the same
+	Open   bool          // all of it was an open loop; in a closed one due and send are the same. See Paced
 	Start  time.Duration // of the load, since the run's epoch
 	Length time.Duration
 	Epoch  time.Time // wall clock at the load's start
@@ -94,7 +94,10 @@ type Recording struct {
 	Offered float64    // operations due per second of the load
 	Unsent  []int64    // by second: due, and still waiting for their client when the load ended
 	Members []Member   // only of a whole load that has ended
+	// Workloads are those of a whole load that has ended, if it has several.
+	Workloads []Workload
 
+	paced   *Recording   // the open loops of a load that also has closed ones
 	totals  []Slice      // the sums over all seconds
 	crossed map[int]bool // seconds of one phase in which an operation of another was due: it waited while a fault began
 	answers map[class]*answers

@@ -46,6 +46,10 @@ type Window struct {
 	From, To time.Duration
 	// Member limits it to the attempts that one member got; "" = all.
 	Member history.NodeID
+	// Workload limits it to the operations of the workload with this name; "" = all.
+	Workload string
+
+	paced bool // it is limited to the open loops
 }
 
 // Meter measures a load while its operations pass, in memory that grows with its seconds and not with its operations.
@@ -55,6 +59,7 @@ type Meter struct {
 	parts       map[Window]*part
 	all         []*part          // the same
 	members     []history.NodeID // that have a part each
+	workloads   []string         // the same
 	waiting     []timing         // operations whose phases aren't known yet
 	packer      *packer
 	joiner      Joiner
@@ -69,6 +74,7 @@ type timing struct {
 	class          class
 	outcome        history.Outcome
 	stage          history.Stage
+	workload       history.WorkloadNumber
 	earlier        bool // it is an attempt before the operation's last one, and only counts for its member
 }
 
@@ -78,8 +84,8 @@ type class struct {
 	conflicted bool
 }
 
-// NewMeter returns a meter for a history's whole load, and for some parts of it. It also measures each member's share of the load, but only
-// in total unless that is one of the windows.
+// NewMeter returns a meter for a history's whole load, and for some parts of it. It also measures each member's and each workload's share of the
+// load, but only in total unless that is one of the windows.
 func NewMeter(s *history.Stream, windows ...Window) *Meter {
 	m := newMeter(s.Outline, s.Outline.End(), windows)
 	for _, p := range m.all {
@@ -87,12 +93,18 @@ func NewMeter(s *history.Stream, windows ...Window) *Meter {
 	}
 	m.members = measuredMembers(&s.Outline.Meta)
 	for _, node := range m.members {
-		if w := (Window{Member: node}); m.parts[w] == nil {
-			m.parts[w] = m.parts[Window{}].totalsOf(node)
-			m.all = append(m.all, m.parts[w])
-		}
+		m.addTotals(Window{Member: node})
 	}
+	m.addWorkloads(&s.Outline.Meta)
 	return m
+}
+
+// addTotals measures a share of the whole load in total, unless it is measured already.
+func (m *Meter) addTotals(w Window) {
+	if m.parts[w] == nil {
+		m.parts[w] = m.parts[Window{}].totalsOf(w)
+		m.all = append(m.all, m.parts[w])
+	}
 }
 
 // NewRunningMeter returns a meter for a load that has begun and still goes on. It is told of faults by SetFaults, and read by SoFar.
@@ -108,6 +120,9 @@ func newMeter(h *history.History, end time.Duration, windows []Window) *Meter {
 	for _, w := range append([]Window{{}}, windows...) {
 		if m.parts[w] == nil {
 			m.parts[w] = newPart(&h.Meta, m.start, end, w, m.packer)
+		}
+		if paced := w.pacedPart(); isMixed(&h.Meta) && w.Workload == "" && m.parts[paced] == nil {
+			m.parts[paced] = newPart(&h.Meta, m.start, end, paced, m.packer)
 		}
 	}
 	m.all = slices.Collect(maps.Values(m.parts))
@@ -148,7 +163,7 @@ func (m *Meter) Add(piece *history.Piece) {
 		}
 		t := timing{
 			due: op.Due, call: op.Call, ret: op.Return, node: op.Answerer(),
-			class: class{op.Request.Kind, op.Conflicted()}, outcome: op.Result.Outcome, stage: op.Stage,
+			class: class{op.Request.Kind, op.Conflicted()}, outcome: op.Result.Outcome, stage: op.Stage, workload: op.Workload,
 		}
 		for _, p := range m.all {
 			p.pace(t, op.Process)
@@ -198,6 +213,12 @@ func (m *Meter) Recording(w Window) *Recording {
 			for _, node := range m.members {
 				done.Members = append(done.Members, memberOf(node, m.Recording(Window{Member: node})))
 			}
+			for _, name := range m.workloads {
+				done.Workloads = append(done.Workloads, Workload{name, m.Recording(Window{Workload: name})})
+			}
+		}
+		if paced := w.pacedPart(); !w.paced && m.parts[paced] != nil {
+			done.paced = m.Recording(paced)
 		}
 		*p = part{done: done}
 		m.all = slices.DeleteFunc(m.all, func(other *part) bool { return other == p })
@@ -208,5 +229,10 @@ func (m *Meter) Recording(w Window) *Recording {
 // SoFar returns the first seconds of a load that still goes on. How late operations were sent, and how many ended in each phase, is of all
 // that were added.
 func (m *Meter) SoFar(seconds int) *Recording {
-	return m.parts[Window{}].recording(m.start+time.Duration(seconds)*time.Second, m.phaser.Phases(), m.checkpoints)
+	end := m.start + time.Duration(seconds)*time.Second
+	r := m.parts[Window{}].recording(end, m.phaser.Phases(), m.checkpoints)
+	if paced := m.parts[Window{}.pacedPart()]; paced != nil {
+		r.paced = paced.recording(end, m.phaser.Phases(), m.checkpoints)
+	}
+	return r
 }

@@ -22,7 +22,11 @@ const packAfter = 1 << 16
 
 // part measures one window of the load.
 type part struct {
-	meta        *history.Meta
+	whole       *history.Meta
+	meta        *history.Meta // of the window's workload, if it has one
+	open        bool          // all of its workloads are open loops
+	workloads   workloadSet
+	paced       workloadSet // those whose lateness is measured
 	windowed    bool
 	member      history.NodeID // "" = all
 	start, end  time.Duration
@@ -39,7 +43,7 @@ type part struct {
 	crossed   map[int]bool
 	ended     []Ended
 	answers   map[class]*answers
-	mix       [256]int64 // of what was under way during the load
+	mix       [][256]int64 // of what was under way during the load, by workload and kind
 
 	ops, inTime         int64
 	lastDue, lastReturn time.Duration // since the start
@@ -67,10 +71,15 @@ type latencies struct {
 
 func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packer) *part {
 	p := &part{
-		meta: meta, windowed: w.From != 0 || w.To != 0, member: w.Member,
+		whole: meta, meta: meta.Only(meta.FindWorkload(w.Workload)), workloads: w.workloads(meta), mix: make([][256]int64, len(meta.Workloads)+1),
+		windowed: w.From != 0 || w.To != 0, member: w.Member,
 		start: start, end: max(start, end), last: len(meta.Unsent), step: 1, packer: pack,
 		counts: map[cell]int64{}, latencies: map[cell]*latencies{}, crossed: map[int]bool{}, answers: map[class]*answers{},
 		slips: NewHistogram(), queued: NewHistogram(), free: map[history.Process]*time.Duration{},
+	}
+	p.open, p.paced = w.paced || !p.meta.HasClosedLoop(), p.workloads
+	if isMixed(p.meta) { // a closed loop is never late, and would hide that the others are
+		p.paced = w.pacedPart().workloads(meta)
 	}
 	if p.windowed {
 		length := p.end - start
@@ -80,9 +89,9 @@ func newPart(meta *history.Meta, start, end time.Duration, w Window, pack *packe
 	return p
 }
 
-// totalsOf returns a part for one member's share of the whole load. It has no series, whose memory would grow with the number of members.
-func (p *part) totalsOf(member history.NodeID) *part {
-	totals := newPart(p.meta, p.start, p.end, Window{Member: member}, p.packer)
+// totalsOf returns a part for a member's or a workload's share of the whole load. It has no series, whose memory would grow with the number of members.
+func (p *part) totalsOf(w Window) *part {
+	totals := newPart(p.whole, p.start, p.end, w, p.packer)
 	totals.sparse, totals.totalsOnly = true, true
 	return totals
 }
@@ -142,7 +151,7 @@ func (p *part) measures(t timing) bool {
 // its own was the first to be free, or the generator was late (the slip). The first operation of a process
 // says nothing, because the one before it may have been a retired process's.
 func (p *part) pace(t timing, process history.Process) {
-	if p.totalsOnly || !p.measures(t) || p.meta.Untimed {
+	if p.totalsOnly || !p.paced[t.workload] || !p.measures(t) || p.meta.Untimed {
 		return
 	}
 	if p.meta.MostClients > 0 && p.meta.Waited == 0 && p.meta.LoadEnd > 0 { // a client was always free
@@ -168,7 +177,7 @@ func (p *part) pace(t timing, process history.Process) {
 func (p *part) add(t timing, phases []history.Phase) {
 	measured := p.measures(t)
 	switch {
-	case p.member != "" && t.node != p.member, p.member == "" && t.earlier:
+	case p.member != "" && t.node != p.member, p.member == "" && t.earlier, !p.workloads[t.workload]:
 	case p.meta.Untimed && measured:
 		p.counts[cell{phase: phaseNumber(""), class: t.class, outcome: t.outcome}]++
 	case p.meta.Untimed:
@@ -220,7 +229,9 @@ func (p *part) addDue(t timing, phases []history.Phase) {
 
 // addEnded counts an operation by when it ended.
 func (p *part) addEnded(t timing, phases []history.Phase) {
-	p.mix[t.class.kind]++
+	if int(t.workload) < len(p.mix) {
+		p.mix[t.workload][t.class.kind]++
+	}
 	if t.ret < p.start || t.ret >= p.end {
 		return
 	}

@@ -14,7 +14,7 @@ import (
 func (p *part) recording(end time.Duration, phases, checkpoints []history.Phase) *Recording {
 	r := &Recording{Checkpoints: checkpoints, Untimed: p.meta.Untimed, Step: p.step, Slips: p.slips, Queued: p.queued}
 	if !r.Untimed {
-		r.Open, r.Sparse, r.Phases, r.crossed = p.meta.Open, p.sparse, slices.Clone(phases), p.crossed
+		r.Open, r.Sparse, r.Phases, r.crossed = p.open, p.sparse, slices.Clone(phases), p.crossed
 		r.Start, r.Length, r.Epoch = p.start, end-p.start, p.meta.Epoch.Add(p.start)
 	}
 	r.Slices = p.slices(r, end < p.end)
@@ -29,15 +29,16 @@ func (p *part) recording(end time.Duration, phases, checkpoints []history.Phase)
 	}
 	r.Ended, r.inTime = atLeast(p.ended, r.seconds())[:r.seconds()], p.inTime
 	r.answers = maps.Clone(p.answers)
-	mix := map[string]int64{}
-	for kind := range history.Kinds {
-		if p.mix[kind] > 0 {
-			mix[kind.Label()] += p.mix[kind]
-		}
-	}
 	unsent := p.unsent(p.meta.Unsent)
-	r.Unsent = append(r.Unsent, unsent[:min(r.seconds(), len(unsent))]...)
-	r.divideUnsent(mix, map[string][]int64{Reads: p.unsent(p.meta.UnsentReads), Writes: p.unsent(p.meta.UnsentWrites)})
+	if !p.totalsOnly {
+		unsent = unsent[:min(r.seconds(), len(unsent))]
+	}
+	r.Unsent = append(r.Unsent, unsent...)
+	for _, share := range p.unsentShares() {
+		known := map[string][]int64{Reads: p.unsent(share.meta.UnsentReads), Writes: p.unsent(share.meta.UnsentWrites)}
+		r.divideUnsent(p.unsent(share.meta.Unsent), share.mix, known)
+	}
+	slices.SortStableFunc(r.unsent, compareUnsent)
 	if loaded := p.planned(r) - r.Stopped(All); loaded > 0 {
 		r.Offered = float64(r.Count(Filter{Outcomes: Every})+r.LeftCount()) / loaded.Seconds()
 	}
@@ -111,12 +112,12 @@ func (p *part) planned(r *Recording) time.Duration {
 }
 
 // divideUnsent says which operations those that were never sent would have been. Some of them are known to belong to a group.
-func (r *Recording) divideUnsent(mix map[string]int64, known map[string][]int64) {
-	if r.LeftShare() == 0 || len(mix) == 0 {
+func (r *Recording) divideUnsent(bySecond []int64, mix map[string]int64, known map[string][]int64) {
+	if !slices.ContainsFunc(bySecond, func(n int64) bool { return n > 0 }) || len(mix) == 0 {
 		return
 	}
 	ops := byFrequency(mix)
-	for second, n := range r.Unsent {
+	for second, n := range bySecond[:min(len(bySecond), len(r.Unsent))] {
 		for _, group := range Groups {
 			if second < len(known[group]) {
 				n -= r.divideByMix(second, min(n, known[group][second]), Included(group, ops), mix)
@@ -126,6 +127,8 @@ func (r *Recording) divideUnsent(mix map[string]int64, known map[string][]int64)
 	}
 	r.Ops = distinct.Append(r.Ops, ops...)
 }
+
+func compareUnsent(a, b unsent) int { return cmp.Compare(a.second, b.second) }
 
 // divideByMix divides a second's unsent operations among some kinds, and returns how many found one. The remainder goes to the first kind.
 func (r *Recording) divideByMix(second int, n int64, ops []string, mix map[string]int64) (divided int64) {

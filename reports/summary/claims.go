@@ -23,7 +23,7 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 		Delays: s.delays, Statuses: h.Statuses, Work: s.Work, FewClients: s.fewClients(), Overworked: s.overworked(), Planned: s.unlessHeldBack(opts.Planned),
 		UnseenLeaders: s.unseenLeaders(h), OwnErrors: s.ownErrors(), OfMember: t.meter.Recording, Failovers: s.failoverTrials(h), Storm: len(s.Storm) > 0,
 		Withheld: cmp.Or(h.Meta.Shortage, cmp.Or(s.withheld()...)), Members: h.Meta.Nodes, Congested: s.congested(), Crowded: s.crowded(),
-		ManyClients: h.Meta.ClientsCapped || h.Meta.Clients+h.Meta.AddedClients >= manyClients,
+		ManyClients: hasManyClients(&h.Meta), Workloads: s.workloadFacts(opts),
 	}
 	if s.Used = claims.UsedIn(s.Latency, h.Statuses); len(s.Used) > 0 {
 		s.Uses = usesOf(facts)

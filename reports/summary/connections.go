@@ -46,6 +46,6 @@ func (s *Summary) connectionWarnings() []string {
 // depends on them. That needs no action.
 func (s *Summary) brieflyCapped() bool {
 	const fewShare = .05
-	few := float64(s.Meta.Waited) < fewShare*s.Latency.Offered*s.Latency.Span(latency.All).Seconds()
+	few := float64(s.Meta.Waited) < fewShare*s.Latency.Paced().Offered*s.Latency.Span(latency.All).Seconds()
 	return s.Meta.ClientsCapped && few && !s.fellBehind() && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited })
 }

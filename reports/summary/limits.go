@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -22,7 +23,7 @@ func (s *Summary) Limited() string {
 	if len(s.Storm) > 0 { // no number of clients would be enough for that
 		phase = latency.Quiet
 	}
-	if why := s.fewClients(); why != "" && !s.congested() && s.Latency.Delayed(latency.All, phase) && !s.brieflyCapped() && !s.waitedForOutage() {
+	if why := s.fewClients(); why != "" && !s.congested() && s.Latency.Paced().Delayed(latency.All, phase) && !s.brieflyCapped() && !s.waitedForOutage() {
 		return why
 	}
 	return ""
@@ -32,7 +33,7 @@ func (s *Summary) Limited() string {
 // that backlog, and no claim depends on those waits.
 func (s *Summary) waitedForOutage() bool {
 	const withDraining = 3
-	explained := float64(s.Meta.Waited) <= withDraining*s.Latency.Offered*s.silence.Length().Seconds()
+	explained := float64(s.Meta.Waited) <= withDraining*s.Latency.Paced().Offered*s.silence.Length().Seconds()
 	return len(s.Faults) == 0 && explained && !slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited })
 }
 
@@ -64,18 +65,23 @@ func (f Fidelity) programsBusy() bool {
 
 // congested reports whether the store was stalled or at its capacity while operations waited for a client. Slow answers only show that if
 // no fault explains them.
-func (s *Summary) congested() bool {
-	return len(s.Faults) == 0 && float64(s.Meta.Congested) >= achievedMin*float64(s.Meta.Waited)
+func (s *Summary) congested() bool { return s.congestedFor(&s.Meta) }
+
+// congestedFor is congested for the whole load or for one workload, whichever m describes.
+func (s *Summary) congestedFor(m *history.Meta) bool {
+	return len(s.Faults) == 0 && float64(m.Congested) >= achievedMin*float64(m.Waited)
 }
 
 // fewClients says that operations waited for a client, and what helps, or returns "".
-func (s *Summary) fewClients() string {
-	m := &s.Meta
+func (s *Summary) fewClients() string { return s.fewClientsOf(s.shortestOfClients()) }
+
+// fewClientsOf is fewClients for the whole load or for one workload, whichever m describes.
+func (s *Summary) fewClientsOf(m *history.Meta) string {
 	if m.Waited == 0 {
 		return ""
 	}
 	remedy := "lower the --rate or the --timeout"
-	if flag := s.moreClients(); flag != "" {
+	if flag := s.moreClientsFor(m); flag != "" {
 		remedy = "allow more with " + flag
 		if m.ClientsCapped {
 			remedy += ", if the store has that many connections to spare"
@@ -89,30 +95,31 @@ func (s *Summary) fewClients() string {
 }
 
 // moreClients returns the flag that raises the limit of clients, or "" if that wouldn't help.
-func (s *Summary) moreClients() string {
-	m := &s.Meta
+func (s *Summary) moreClients() string { return s.moreClientsFor(s.shortestOfClients()) }
+
+func (s *Summary) moreClientsFor(m *history.Meta) string {
 	if m.ClientsLimitedBy != "" {
 		return ""
 	}
 	if m.ClientsCapped { // the number that a load starts with is always allowed
 		clients := 2 * (m.Clients + m.AddedClients)
-		return fmt.Sprintf("--clients %d..%d", clients, max(clients, m.MostClients))
+		return "--clients " + s.flagValue(m, fmt.Sprintf("%d..%d", clients, max(clients, m.MostClients)))
 	}
 	if m.MostClients > units.MostClients/2 || m.SerialClient && m.MostClients > m.Clients {
 		return ""
 	}
-	return fmt.Sprintf("--clients %d..%d", m.Clients, units.MostClients)
+	return "--clients " + s.flagValue(m, fmt.Sprintf("%d..%d", m.Clients, units.MostClients))
 }
 
 // fellBehind reports whether the answers didn't keep up with an open loop.
 func (s *Summary) fellBehind() bool {
-	r := s.Latency
+	r := s.Latency.Paced()
 	return r.LeftShare() > 1-achievedMin || r.Open && len(s.Faults) == 0 && r.Flow(latency.All, latency.All).Growing()
 }
 
 // Backlog says how far the store fell behind an open loop, or "". It doesn't blame the store for a limit of Whitewater.
 func (s *Summary) Backlog() string {
-	r := s.Latency
+	r := s.Latency.Paced()
 	if s.Counted || s.Meta.Shortage != "" || !s.fellBehind() {
 		return ""
 	}
@@ -122,11 +129,12 @@ func (s *Summary) Backlog() string {
 	if s.Limited() != "" {
 		return ""
 	}
-	planned, handled, unsent := PerSecond(r.Offered), PerSecond(s.Throughput()), claims.Thousands(r.LeftCount())
+	throughput := r.Rate(latency.All, latency.All)
+	planned, handled, unsent := PerSecond(r.Offered), PerSecond(throughput), claims.Thousands(r.LeftCount())
 	switch {
 	case r.LeftCount() == 0:
 		return fmt.Sprintf("the store did not keep up: its throughput was %s of the planned %s", handled, planned)
-	case s.Throughput() >= r.Offered: // it worked off what the warm-up had left, and was still late at the end
+	case throughput >= r.Offered: // it worked off what the warm-up had left, and was still late at the end
 		return fmt.Sprintf("the store did not keep up with the planned %s: %s operations were never sent", planned, unsent)
 	}
 	return fmt.Sprintf("the store did not keep up: its throughput was %s of the planned %s, and %s operations were never sent", handled, planned, unsent)

@@ -143,7 +143,7 @@ func (s *Summary) dependsOnRate() bool {
 		return c.Verdict == claims.Missed && c.Metric.PerOp && c.Unit == claims.Duration
 	}
 	rate := func(c claims.Judged) bool { return c.Unit == claims.Rate }
-	return s.Latency.Open && len(s.Faults) == 0 && slices.ContainsFunc(s.Claims, slow) && !slices.ContainsFunc(s.Claims, rate)
+	return s.Latency.Paced().Open && len(s.Faults) == 0 && slices.ContainsFunc(s.Claims, slow) && !slices.ContainsFunc(s.Claims, rate)
 }
 
 // deciding are the steps that may decide what is unknown, in the order in which the reason is chosen.
@@ -267,10 +267,17 @@ func (s *Summary) neededRate() (rate float64) {
 func (s *Summary) atNeededRate() Step {
 	const minLength = 12 * time.Second
 	rate := s.neededRate()
-	if s.Latency.Open && rate <= s.Meta.Rate { // the rate was high enough, but a part of the load was withheld
+	workload := s.Claims[slices.IndexFunc(s.Claims, func(c claims.Judged) bool { return c.NeededRate == rate })].Workload
+	if workload == "" && !areAlike(s.Meta.Workloads) { // nothing says which of them should send more
+		return Step{}
+	}
+	if m := s.Meta.Only(s.Meta.FindWorkload(workload)); m.Open && rate <= m.Rate { // the rate was high enough, but a part of the load was withheld
 		return Step{}
 	}
 	flags := fmt.Sprintf("--rate %.0f/s", rate)
+	if workload != "" {
+		flags = fmt.Sprintf("--rate %s=%.0f/s", workload, rate)
+	}
 	if s.Meta.Total > 0 {
 		flags += " --total 0"
 	}

@@ -124,10 +124,7 @@ func (s *Summary) loadParts() []string {
 	if m.Workload == "" || m.Clients == 0 {
 		return nil
 	}
-	parts := []string{"workload " + Clip(m.Workload, 200), verdict.Count(m.Clients, "client")}
-	if m.AddedClients > 0 {
-		parts[1] = fmt.Sprintf("%d to %d clients (limit %d)", m.Clients, m.Clients+m.AddedClients, m.MostClients)
-	}
+	parts := s.workloadParts()
 	if m.Failover {
 		parts = append(parts, "clients avoid members that are down")
 	} else if len(m.Nodes) > 1 && m.MostClients > 0 && m.Client == "" {
@@ -278,6 +275,7 @@ func (d *Document) fillScope(s *Summary) {
 			Level: Clip(m.Level, 40), LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(), Locks: len(s.sent.locks.names),
 		}
 	}
+	d.ByWorkload = s.workloadLines()
 	if added := s.sent.added; added != (AddedLine{}) {
 		d.Added = &added
 	}

@@ -142,6 +142,8 @@ type Options struct {
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured
 	// Planned is as in claims.Facts.
 	Planned func(op string, from, to time.Duration) float64
+	// PlannedFor returns Planned for one workload; nil = that isn't known.
+	PlannedFor func(workload string) func(op string, from, to time.Duration) float64
 	// Sources reads the logs and the traffic of a simulated run. It is only called if the run has a symptom; nil = there are none.
 	Sources func() story.Sources
 	// Values reads where the run's values were seen. It is only called if the run has a counterexample; nil = they weren't traced.

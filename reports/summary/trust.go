@@ -38,7 +38,7 @@ const (
 )
 
 func (s *Summary) trust() []Trust {
-	r, f := s.Latency, s.Fidelity
+	r, f := s.Latency.Paced(), s.Fidelity
 	if r.Untimed {
 		return nil
 	}
@@ -106,9 +106,10 @@ func (s *Summary) ownLateness() string {
 // Omission says where timing from the sending would have hidden what the clients had to wait for (coordinated
 // omission), or "".
 func (s *Summary) Omission() string {
-	for _, op := range s.Latency.Ops {
-		due, send := s.Latency.Latency(op, latency.All, latency.Due), s.Latency.Latency(op, latency.All, latency.Send)
-		if d := due.Quantile(.99); s.Latency.Open && send.Supports(.99) && d > 100*time.Millisecond && d > 2*send.Quantile(.99) {
+	r := s.Latency.Paced()
+	for _, op := range r.Ops {
+		due, send := r.Latency(op, latency.All, latency.Due), r.Latency(op, latency.All, latency.Send)
+		if d := due.Quantile(.99); r.Open && send.Supports(.99) && d > 100*time.Millisecond && d > 2*send.Quantile(.99) {
 			return fmt.Sprintf("%s p99 over the whole load: %s from the planned start, %s from sending",
 				op, claims.ShowQuantile(due, .99), claims.ShowQuantile(send, .99))
 		}

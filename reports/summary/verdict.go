@@ -50,26 +50,27 @@ type Document struct {
 
 	Figures
 
-	Checks    []CheckLine           `json:"checks"`
-	Coverage  []history.Coverage    `json:"coverage,omitempty"`
-	Porcupine *verdict.Opinion      `json:"porcupine,omitempty"` // missing if it wasn't asked
-	Known     []verdict.KnownBug    `json:"known,omitempty"`     // known bugs of the tested release that the run has shown
-	Accepted  []string              `json:"accepted,omitempty"`  // titles of the violations that the user has accepted
-	Excused   map[string]int        `json:"excused,omitempty"`   // broken rules that don't count as violations, by the names of their excuses
-	Claims    []ClaimLine           `json:"claims"`
-	Ops       map[string]OpLine     `json:"ops"`
-	Errors    []ErrorLine           `json:"errors,omitempty"` // the most common classes
-	Yield     Yield                 `json:"yield,omitzero"`
-	Retries   RetriesLine           `json:"retries,omitzero"`
-	Latency   map[string]LatencySet `json:"latency_ms"`
-	ByMember  map[string]MemberLine `json:"by_member,omitempty"`
-	Leaders   int                   `json:"leaders,omitempty"`   // how many the run saw; missing if nothing shows them
-	Elections *ElectionsLine        `json:"elections,omitempty"` // missing if the members don't say which one leads
-	Members   map[string]float64    `json:"members,omitempty"`   // what they used, by the metric's name, in seconds or bytes
-	Work      *work.Counts          `json:"work,omitempty"`      // for each operation, if a simulation has counted it
-	Space     *Space                `json:"space,omitempty"`     // in the database of an existing cluster
-	Faults    []FaultLine           `json:"faults"`
-	Fidelity  FidelityLine          `json:"fidelity"`
+	Checks     []CheckLine             `json:"checks"`
+	Coverage   []history.Coverage      `json:"coverage,omitempty"`
+	Porcupine  *verdict.Opinion        `json:"porcupine,omitempty"` // missing if it wasn't asked
+	Known      []verdict.KnownBug      `json:"known,omitempty"`     // known bugs of the tested release that the run has shown
+	Accepted   []string                `json:"accepted,omitempty"`  // titles of the violations that the user has accepted
+	Excused    map[string]int          `json:"excused,omitempty"`   // broken rules that don't count as violations, by the names of their excuses
+	Claims     []ClaimLine             `json:"claims"`
+	Ops        map[string]OpLine       `json:"ops"`
+	Errors     []ErrorLine             `json:"errors,omitempty"` // the most common classes
+	Yield      Yield                   `json:"yield,omitzero"`
+	Retries    RetriesLine             `json:"retries,omitzero"`
+	Latency    map[string]LatencySet   `json:"latency_ms"`
+	ByMember   map[string]MemberLine   `json:"by_member,omitempty"`
+	ByWorkload map[string]WorkloadLine `json:"by_workload,omitempty"`
+	Leaders    int                     `json:"leaders,omitempty"`   // how many the run saw; missing if nothing shows them
+	Elections  *ElectionsLine          `json:"elections,omitempty"` // missing if the members don't say which one leads
+	Members    map[string]float64      `json:"members,omitempty"`   // what they used, by the metric's name, in seconds or bytes
+	Work       *work.Counts            `json:"work,omitempty"`      // for each operation, if a simulation has counted it
+	Space      *Space                  `json:"space,omitempty"`     // in the database of an existing cluster
+	Faults     []FaultLine             `json:"faults"`
+	Fidelity   FidelityLine            `json:"fidelity"`
 	// Delayed has the share of each main figure that the machine may have caused, if the latencies aren't reliable. Figures without a phase
 	// are those of Latency.
 	Delayed map[string]float64 `json:"delayed,omitempty"`
@@ -228,7 +229,7 @@ func VerdictWord(v checker.Verdict) string {
 func (s *Summary) Document() Document {
 	d := Document{
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
-		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loop(s.Latency.Open), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
+		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loopOf(s.Latency), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Accepted: s.Accepted, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
 		Retries: s.retries, Notes: s.notes, Errors: s.Errors[:min(len(s.Errors), storedErrors)],
@@ -324,13 +325,6 @@ func (d *Document) fill(s *Summary) {
 			d.Target.SHA256 = pair.Value
 		}
 	}
-}
-
-func loop(open bool) string {
-	if open {
-		return "open"
-	}
-	return "closed"
 }
 
 // Typical is the phase whose figures stand for an operation: the quiet one, because a percentile across faults says

@@ -4,9 +4,11 @@ package findmax
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -19,15 +21,34 @@ type Search struct {
 	broken   *reports.Summary // a run that went wrong, whatever its rate; it ends the search
 }
 
-// New returns a search that starts at the scenario's rate.
+// New returns a search that starts at the scenario's rate. If some workloads have their own rates, it raises those that don't. If all have
+// their own, it raises those whose rate is 0.
 func New(s *scenarios.Scenario) (*Search, error) {
+	var raised []string
+	if len(s.Load.OwnRates) > 0 {
+		s = withoutClosedLoops(s)
+		if raised = plans.SharingRate(s.Load); len(raised) == 0 {
+			return nil, errors.New("--find-max needs a workload without a fixed rate; leave one out of --rate, or give it a rate of 0")
+		}
+	}
 	if s.Load.Rate == 0 {
 		return nil, errors.New("--find-max needs a --rate above 0 to start from")
 	}
 	if len(s.Load.Stages) > 0 {
 		return nil, errors.New("--find-max can't be combined with load.stages, which change the rate")
 	}
-	return &Search{scenario: s, knee: knee{Schema: "whitewater/knee/1"}}, nil
+	return &Search{scenario: s, knee: knee{Schema: "whitewater/knee/1", Raised: raised}}, nil
+}
+
+// withoutClosedLoops returns a scenario in which the workloads with a rate of 0 share the load's rate, unless others do already.
+func withoutClosedLoops(s *scenarios.Scenario) *scenarios.Scenario {
+	if len(plans.SharingRate(s.Load)) > 0 {
+		return s
+	}
+	paced := *s
+	paced.Load.OwnRates = maps.Clone(s.Load.OwnRates)
+	maps.DeleteFunc(paced.Load.OwnRates, func(_ string, rate units.Rate) bool { return rate == 0 })
+	return &paced
 }
 
 // Next implements campaign.Strategy.
@@ -39,7 +60,7 @@ func (f *Search) Next() (campaign.Job, bool) {
 	if len(f.knee.Steps) > 0 {
 		s.Load.Rate = units.Rate(f.knee.next())
 	}
-	s.Claims = append(slices.Clip(s.Claims), heldClaim(float64(s.Load.Rate)))
+	s.Claims = append(slices.Clip(s.Claims), heldClaim(float64(s.Load.TotalRate())))
 	return campaign.Job{Scenario: s}, true
 }
 
@@ -73,5 +94,5 @@ func (f *Search) Conclude(signal int) (campaign.Outcome, error) {
 	case k.Met == 0:
 		k.ExitCode = reports.ExitClaim
 	}
-	return campaign.Outcome{Exit: k.ExitCode, Table: k.table(), Text: k.text(), Document: k}, nil
+	return campaign.Outcome{Exit: k.ExitCode, Table: k.table(), Text: k.text() + k.scope(), Document: k}, nil
 }

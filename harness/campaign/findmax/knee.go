@@ -3,6 +3,7 @@ package findmax
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -50,12 +51,14 @@ type knee struct {
 	Missed   float64 `json:"missed,omitempty"`
 	ExitCode int     `json:"exit_code"`
 	Steps    []step  `json:"steps"`
+	// Raised are the workloads that all rates are about, if others have kept their own.
+	Raised []string `json:"raised_workloads,omitempty"`
 }
 
 func (k *knee) add(rate float64, sum *reports.Summary) {
-	all := sum.Latency.Latency(latency.All, latency.All, latency.Due)
+	all, answered := k.measure(sum.Latency)
 	st := step{
-		Rate: rate, Answered: sum.Latency.Rate(latency.All, latency.All),
+		Rate: rate, Answered: answered,
 		P50: milliseconds(all.Quantile(.5)), P99: milliseconds(all.Quantile(.99)), Max: milliseconds(all.Quantile(1)),
 		Met: true, Verdict: sum.Verdict, Reason: sum.Reason, Report: sum.Report,
 	}
@@ -88,6 +91,29 @@ func (k *knee) add(rate float64, sum *reports.Summary) {
 	} else if st.Busy == "" && (!st.Unclear || st.Limited != "") && (k.Missed == 0 || rate < k.Missed) {
 		k.Missed = rate
 	}
+}
+
+// measure returns the latencies and the throughput of the workloads that the search raises.
+func (k *knee) measure(r *latency.Recording) (latencies *latency.Histogram, throughput float64) {
+	if len(k.Raised) == 0 || len(r.Workloads) == 0 {
+		return r.Paced().Latency(latency.All, latency.All, latency.Due), r.Paced().Rate(latency.All, latency.All)
+	}
+	latencies = latency.NewHistogram()
+	for _, w := range r.Workloads {
+		if slices.Contains(k.Raised, w.Name) {
+			latencies.Merge(w.Latency(latency.All, latency.All, latency.Due))
+			throughput += w.Rate(latency.All, latency.All)
+		}
+	}
+	return latencies, throughput
+}
+
+// scope says which workloads the rates are about, if that isn't all of them.
+func (k *knee) scope() string {
+	if len(k.Raised) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("these rates are those of %s; the other workloads kept their own\n", strings.Join(k.Raised, " and "))
 }
 
 // heldClaim is added to each run: a rate that is not held is not met, whatever else is claimed. The run decides it by the backlog.

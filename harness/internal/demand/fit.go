@@ -60,7 +60,7 @@ func (r Run) shrinkPools(limits budget.Limits) {
 		for elastic && l.Clients-r.Members >= minPerMember*r.Members && limits.Exceeded(r.Expected()) != nil {
 			l.Clients -= r.Members
 			l.Params.Workers = l.Clients
-			r.Plan.Meta.Clients -= r.Members
+			plans.DescribeLoads(r.Plan)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func (r Run) capGrowth(limits budget.Limits) {
 		allowed := sort.Search(wanted, func(added int) bool { return exceeded(added+1) != nil })
 		if allowed < wanted {
 			l.MostClients = l.Clients + allowed
-			p.Meta.MostClients -= wanted - allowed
+			plans.DescribeLoads(p)
 			p.Meta.ClientsLimitedBy = exceeded(allowed + 1).Setting
 		}
 	}

@@ -148,6 +148,7 @@ func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts
 	opts.Expect, opts.Internal, opts.Signal = s.Expect, bug(results), cmp.Or(opts.Signal, r.Signal)
 	opts.Fidelity, opts.Gauges, opts.Environment, opts.Space = r.Fidelity, r.Gauges, r.Environment, r.Space
 	opts.Chosen, opts.NeedsChosen, opts.Planned = s.Checks, plans.NamesChecks(s), plans.Expected(s.Load)
+	opts.PlannedFor = plans.ExpectedFor(s.Load)
 	opts.Warnings = append(opts.Warnings, r.warnings...)
 	if s.Target.Assertions {
 		opts.Warnings = append(opts.Warnings, slowedByAssertions)

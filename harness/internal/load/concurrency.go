@@ -11,23 +11,43 @@ import (
 // storeLimit is the value of history.Meta.ClientsLimitedBy if the store has reported or enforced a limit.
 const storeLimit = "the store's connection or memory limit"
 
-// newGovernor returns the governor of the open loops, or nil if they add clients freely. They do so under faults, where each operation
-// must show whether the store serves it, however many others are stuck.
-func (k *Workloads) newGovernor() *governor {
-	if len(k.Plan.Schedule) > 0 || k.Choices.Simulated || len(k.Plan.Loads) == 0 {
-		return nil
+// appointGovernors gives one governor to the workloads that share a rate, and one to each that has its own, so that the experiments on an
+// overloaded workload don't take clients from the others. Under faults, open loops add clients freely, because each operation must show
+// whether the store serves it, however many others are stuck.
+func (k *Workloads) appointGovernors() {
+	if len(k.Plan.Schedule) > 0 || k.Choices.Simulated {
+		return
 	}
-	g := &governor{lanes: len(k.Plan.Loads) * len(k.targets), ceiling: func() int { return math.MaxInt32 }}
+	var sharing []*loadWorkers
+	for _, group := range k.groups {
+		if group.load.OwnRate {
+			group.governor = k.newGovernor([]*loadWorkers{group})
+		} else {
+			sharing = append(sharing, group)
+		}
+	}
+	if len(sharing) == 0 {
+		return
+	}
+	shared := k.newGovernor(sharing)
+	for _, group := range sharing {
+		group.governor = shared
+	}
+}
+
+// newGovernor returns a governor for some of the workloads. Each workload of the run may use an equal share of a member's connections.
+func (k *Workloads) newGovernor(groups []*loadWorkers) *governor {
+	g := &governor{lanes: len(groups) * len(k.targets), ceiling: func() int { return math.MaxInt32 }}
 	g.limit.Store(math.MaxInt32)
 	if !k.ConnectionPerRequest || k.Sharded { // a stalled shard mustn't hold up the others, so only the pool limits each one
 		return g
 	}
 	lanesPerMember := len(k.Plan.Loads)
 	if k.Routed {
-		lanesPerMember = g.lanes
+		lanesPerMember *= len(k.targets)
 	}
 	initial, most := 0, 0
-	for _, group := range k.groups {
+	for _, group := range groups {
 		for _, clients := range group.clientsByMember() {
 			initial = max(initial, clients)
 			most = max(most, clients, (group.load.MostClients*clients+group.load.Clients-1)/group.load.Clients)

@@ -27,8 +27,8 @@ const (
 	halved          // it is trying half of them
 )
 
-// governor finds out whether more clients would raise the throughput, and limits them if they wouldn't. All lanes share it, because they
-// may share the store's bottleneck. It only sees operations that had to wait for a client.
+// governor finds out whether more clients would raise the throughput, and limits them if they wouldn't. Lanes with one rate share it,
+// because they may share the store's bottleneck. It only sees operations that had to wait for a client.
 //
 // If the backlog grows, it tries twice the clients, and keeps them if that helps. Otherwise, or if no more are allowed, it compares the
 // throughput with that of half the clients. A store that is at its capacity serves as much as before, so its figures don't change.

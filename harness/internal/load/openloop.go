@@ -143,7 +143,7 @@ func (l *lane) take() (turn, bool) {
 		}
 		l.overtime = true
 		if !run.Choices.KeepsRate {
-			l.pace, l.taken = overtimePace(run), 0
+			l.pace, l.taken = overtimePace(run, l.group.load), 0
 			return l.take()
 		}
 	}
@@ -189,7 +189,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t *turn) bool {
 		l.leave(*t, &l.unsent)
 		return true
 	}
-	if !l.group.keepsSchedule && !run.Limiter.Allow() {
+	if !l.group.admitPaced() {
 		l.skip(t.due >= run.LoadStart)
 		return true
 	}
@@ -344,7 +344,7 @@ func paceOf(l plans.Load, warmup time.Duration, rng *rand.Rand) workloads.Pace {
 const progressRate = 8
 
 // overtimePace returns the pace of an open loop after its planned end. With slow elections, everything takes longer, and the rate is lower.
-func overtimePace(run *live.Run) workloads.Pace {
+func overtimePace(run *live.Run, load plans.Load) workloads.Pace {
 	loads := time.Duration(max(1, len(run.Plan.Loads)))
 	gap := run.Slowed(time.Second) * loads / plans.VerdictRate
 	if slices.ContainsFunc(run.Plan.Schedule, func(step nemesis.Step) bool { return faultnames.IsProgress(step.Fault) }) {
@@ -352,6 +352,9 @@ func overtimePace(run *live.Run) workloads.Pace {
 	}
 	if rate := run.Choices.OvertimeRate; rate > 0 {
 		gap = max(gap, time.Duration(float64(loads*time.Second)/rate))
+	}
+	if load.OwnRate {
+		gap = max(gap, time.Duration(float64(time.Second)/load.Rate))
 	}
 	return func(n int) time.Duration { return run.End - run.Start + time.Duration(n)*gap }
 }

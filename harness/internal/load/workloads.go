@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,11 +26,12 @@ type Workloads struct {
 	targets     []history.NodeID // the members that get the load
 	part, parts int              // in a generator: which part of the load it sends, from 0, and of how many; parts 0 = all of it
 	groups      []*loadWorkers
-	governor    *governor     // nil = open loops add clients up to their limits
 	alarm       *alarm.Clock  // wakes the workers of open loops on time; nil = plain timers do
 	lead        time.Duration // see wakeupLead
 	// keepsSchedule says that the rate limit is meant for the other phases, so it mustn't drop the operations that a stall has delayed.
 	keepsSchedule bool
+	// pacedFirst says that the open loops fit under the rate limit, and that a closed loop beside them only gets what they leave.
+	pacedFirst bool
 
 	mu     sync.Mutex
 	opened []cluster.Client
@@ -38,12 +40,13 @@ type Workloads struct {
 // loadWorkers are the workers of one workload.
 type loadWorkers struct {
 	*Workloads
-	load    plans.Load
-	number  int       // among the run's loads
-	shared  any       // see workloads.Workload.Share
-	workers []*worker // that it starts with
-	lanes   []*lane   // of an open loop
-	end     loadEnd
+	load     plans.Load
+	number   int       // among the run's loads
+	shared   any       // see workloads.Workload.Share
+	workers  []*worker // that it starts with
+	lanes    []*lane   // of an open loop
+	governor *governor // nil = an open loop adds clients up to its limit
+	end      loadEnd
 }
 
 // Traits implements Kind.
@@ -76,14 +79,25 @@ func (k *Workloads) Send(ctx context.Context) {
 		k.alarm, k.lead = alarm.Open(), wakeupLead(k.Plan.Loads)
 		defer k.alarm.Close()
 	}
-	k.governor = k.newGovernor()
-	k.keepsSchedule = k.Budget != nil && k.Choices.MaxRate > plans.PeakRate(k.Plan.Loads)
+	k.appointGovernors()
+	fits := k.Choices.MaxRate > plans.PeakRate(k.Plan.Loads)
+	hasClosedLoop := slices.ContainsFunc(k.Plan.Loads, func(l plans.Load) bool { return !plans.IsOpen(l) })
+	k.keepsSchedule, k.pacedFirst = fits && k.Budget != nil, fits && hasClosedLoop && !k.Choices.Adaptive
 	var working sync.WaitGroup
 	for _, group := range k.groups {
 		k.startWorkers(ctx, &working, group)
 	}
 	working.Wait()
 	k.Rec.UpdateMeta(clientUseOf(k.groups).addTo)
+}
+
+// admitPaced reports whether the rate limit lets an open loop send an operation now.
+func (k *Workloads) admitPaced() bool {
+	if k.pacedFirst {
+		k.Limiter.Charge()
+		return true
+	}
+	return k.keepsSchedule || k.Limiter.Allow()
 }
 
 // Close closes all clients at once, because a client program may take its time to end.

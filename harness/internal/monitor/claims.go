@@ -28,7 +28,7 @@ func newClaimWatch(stated []claims.Claim, timeout time.Duration) *claimWatch {
 	w := &claimWatch{timeout: timeout, next: firstJudged}
 	for _, c := range stated {
 		// The phase that a ratio is relative to may still be to come, and a member's share of the load is only measured at the end.
-		if c.Metric.PerOp && c.Unit != claims.Ratio && c.Member == "" {
+		if c.Metric.PerOp && c.Unit != claims.Ratio && c.Member == "" && c.Workload == "" {
 			w.claims = append(w.claims, c)
 		}
 	}

@@ -86,7 +86,11 @@ func DiskFor(plan plans.Plan, dir string, free int64) error {
 		return nil
 	}
 	ops := plan.Meta.Rate * (plan.Warmup + plan.Duration).Seconds()
-	if total := plan.Loads[0].Total * len(plan.Loads); total > 0 {
+	total := 0
+	for _, l := range plan.Loads {
+		total += l.Total
+	}
+	if total > 0 {
 		ops = min(ops, float64(total))
 	}
 	needed := ops * bytesPerOp

@@ -52,7 +52,7 @@ func Serialize(p *Plan, members int) (warnings []string) {
 		l.Clients, l.MostClients, l.Conns = min(l.Clients, limit), min(l.MostClients, limit), 0
 		l.Params.Workers = l.Clients
 	}
-	p.describeLoads()
+	DescribeLoads(p)
 	if p.Meta.Clients == asked {
 		return nil
 	}

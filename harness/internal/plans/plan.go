@@ -82,6 +82,7 @@ type Load struct {
 	Clients  int               // workers, each bound to one member, in turn
 	Conns    int               // connections, shared by the workers in turn; 0 = one for each worker
 	Rate     float64           // operations per second of all workers together; 0 = closed loop
+	OwnRate  bool              // the rate was chosen for this workload, and isn't a share of the scenario's
 	Stages   []workloads.Stage // changes of the rate, from the start of the measured part
 	Poisson  bool              // arrivals at random instead of evenly spaced
 	Total    int               // measured operations in all; 0 = until the time is up
@@ -108,8 +109,8 @@ func (l Load) mostClients(allowed int) int {
 	return max(l.Clients, min(allowed, int(fitting)))
 }
 
-// describeLoads notes how many clients the loads have together, and describes each load if there are several.
-func (p *Plan) describeLoads() {
+// DescribeLoads notes how many clients the loads have together, and describes each load if there are several.
+func DescribeLoads(p *Plan) {
 	p.Meta.Clients, p.Meta.MostClients, p.Meta.Workloads = 0, 0, nil
 	for _, l := range p.Loads {
 		p.Meta.Clients += l.Clients
@@ -135,7 +136,7 @@ const longRest = 30 * time.Second
 
 // RestOf returns the first long stage in which none of some loads sends anything, as times after the start of the measured load.
 func RestOf(loads []Load) (from, to time.Duration) {
-	if len(loads) == 0 || slices.ContainsFunc(loads, func(l Load) bool { return !IsOpen(l) }) {
+	if len(loads) == 0 || slices.ContainsFunc(loads, func(l Load) bool { return !IsOpen(l) || l.OwnRate }) {
 		return 0, 0
 	}
 	rate := loads[0].Rate

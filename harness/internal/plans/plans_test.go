@@ -47,13 +47,13 @@ func TestEdgesAreRefusedWhereTheyCannotWork(t *testing.T) {
 // Clients never share a process that works on one request at a time.
 func TestSerialPrograms(t *testing.T) {
 	plan := Plan{Loads: []Load{{Clients: 64, MostClients: 4000, Conns: 6}}}
-	plan.describeLoads()
+	DescribeLoads(&plan)
 	if warnings := Serialize(&plan, 3); warnings != nil || plan.Loads[0].Conns != 0 || plan.Meta.MostClients != mostProcesses {
 		t.Errorf("%+v: %q", plan.Loads[0], warnings)
 	}
 
 	plan = Plan{Loads: []Load{{Clients: 1000, MostClients: 1000, Conns: 6}}}
-	plan.describeLoads()
+	DescribeLoads(&plan)
 	if warning := strings.Join(Serialize(&plan, 3), ""); !strings.HasPrefix(warning, "only 128 of the 1000 clients") {
 		t.Errorf("got the warning %q", warning)
 	}

@@ -16,13 +16,13 @@ func (c *Choices) chooseRates(s *scenarios.Scenario) {
 	if drawnByHunt(s) { // its rate was drawn at random, and says nothing about the store
 		return
 	}
-	last := s.Load.Rate
+	last := s.Load
 	for _, stage := range s.Load.Stages {
 		if stage.Rate > 0 {
-			last = stage.Rate
+			last.Rate = stage.Rate
 		}
 	}
-	c.OvertimeRate = min(float64(last), VerdictRate)
+	c.OvertimeRate = min(float64(last.TotalRate()), VerdictRate)
 }
 
 // keepsRate reports whether a scenario's load continues unchanged in overtime. Hunts and storms only need a verdict, for which a low

@@ -60,7 +60,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	plan.choices.Sites, plan.choices.GiveUp = s.Sites, s.Load.GiveUp
 	plan.Meta.Workload = strings.Join(s.Load.Workloads, "+")
 	plan.Meta.Failover = s.Load.Failover
-	plan.describeLoads()
+	DescribeLoads(&plan)
 	if len(s.Load.Requests) > 0 {
 		if err := plan.list(s.Load.Requests); err != nil {
 			return plan, err
@@ -73,7 +73,14 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 }
 
 // MeanRate is the average planned rate of the measured load.
-func MeanRate(l scenarios.Load) float64 {
+func MeanRate(l scenarios.Load) (rate float64) {
+	if len(l.OwnRates) > 0 {
+		loads, _ := pacedLoads(l) // Resolve reports the error
+		for _, load := range loads {
+			rate += load.meanRate(l.Duration)
+		}
+		return rate
+	}
 	if len(l.Stages) == 0 {
 		return float64(l.Rate)
 	}
@@ -88,36 +95,25 @@ func stagesOf(l scenarios.Load, share int) (stages []workloads.Stage) {
 	return stages
 }
 
-// loadsOf divides the clients and the total evenly among the workloads, and the rate among those that have one.
+// loadsOf returns the load of each workload.
 func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
-	var loads []Load
-	open := 0
-	for _, name := range s.Load.Workloads {
-		w, err := workloads.Find(name)
-		if err != nil {
-			return nil, err
-		}
-		if !w.Closed {
-			open++
-		}
-		loads = append(loads, Load{Workload: w})
+	loads, err := pacedLoads(s.Load)
+	if err != nil {
+		return nil, err
+	}
+	if err := divideTotal(loads, s.Load.Total); err != nil {
+		return nil, err
 	}
 	if err := checkMixes(s.Load, loads); err != nil {
 		return nil, err
 	}
-	clients := max(s.Load.Clients.For(s.Target.Nodes)/len(loads), 1)
-	most := max(clients, s.Load.Clients.Most/len(loads))
-	if most > workloads.MaxWorkers {
-		return nil, fmt.Errorf("too many clients: %d; at most %d", most, workloads.MaxWorkers)
-	}
 	for i := range loads {
 		l := &loads[i]
-		l.Clients, l.Poisson, l.Total = clients, s.Load.Arrival == "poisson", Share(s.Load.Total, i, len(loads))
-		l.Conns = s.Load.Conns
-		if !l.Workload.Closed {
-			l.Rate = float64(s.Load.Rate) / float64(open)
-			l.Stages = stagesOf(s.Load, open)
+		clients, most, err := clientsOf(s, l.Workload.Name)
+		if err != nil {
+			return nil, err
 		}
+		l.Clients, l.Conns, l.Poisson = clients, s.Load.Conns, s.Load.Arrival == "poisson"
 		l.Params = l.Workload.Defaults(workloads.Params{
 			Run: run, Workers: clients, Nodes: s.Target.Nodes, Keys: s.Load.Keys.Live, OpsPerKey: s.Load.Keys.OpsPerKey,
 			KeySize: int(s.Load.Keys.KeySize), ValSize: int(s.Load.Keys.ValSize), Mix: l.Workload.PartOf(s.Load.Mix),

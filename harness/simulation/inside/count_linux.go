@@ -18,10 +18,10 @@ import (
 func announceEnd(load *scenarios.Load) func([]history.Record) error {
 	length := load.Duration
 	if load.Total > 0 {
-		if load.Rate == 0 {
+		if load.TotalRate() == 0 {
 			return nil
 		}
-		sent := time.Duration(float64(load.Total) / float64(load.Rate) * float64(time.Second))
+		sent := time.Duration(float64(load.Total) / float64(load.TotalRate()) * float64(time.Second))
 		length = min(sent, cmp.Or(length, sent))
 	}
 	return func(records []history.Record) error {

@@ -52,6 +52,8 @@ func (b *builder) ran() []string {
 		parts = []string{length(r.Length), operations, b.faultCount()}
 	case r.Open:
 		parts[1] = "planned rate " + summary.PerSecond(r.Offered)
+	case r.Paced().Open:
+		parts[1] = "open and closed loops"
 	}
 	return append(parts, b.leaders()...)
 }

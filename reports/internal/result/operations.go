@@ -50,7 +50,7 @@ func (b *builder) operations() table.Table {
 	if phase := b.Typical(latency.All); !b.full && b.queued(phase) {
 		t.Rows = append(t.Rows, slices.Concat(table.Cells("from sending", b.phaseLabel(phase), "", ""), b.sent(latency.All, phase)))
 	}
-	t = t.WithoutEmptyColumns()
+	t = b.withWorkloads(t).WithoutEmptyColumns()
 	t.Explain("≥", "some got no response")
 	t.Explain(table.Missing, "too few samples")
 	if rarer := len(b.Latency.Ops) - len(ops); rarer > 0 {
@@ -123,7 +123,7 @@ func (b *builder) fromSending() table.Table {
 	t := table.Table{Title: "Latency from sending", Columns: slices.Concat(table.Keys("from sending", "phase"), b.latencyColumns())}
 	for _, op := range b.Latency.Ops {
 		for _, phase := range phases {
-			if b.Latency.Open && b.Latency.Count(latency.Filter{Op: op, Phase: phase, Outcomes: latency.Waited}) > 0 {
+			if b.Latency.For(op).Open && b.Latency.Count(latency.Filter{Op: op, Phase: phase, Outcomes: latency.Waited}) > 0 {
 				t.Rows = append(t.Rows, append(table.Cells(op, b.phaseLabel(phase)), b.sent(op, phase)...))
 			}
 		}

@@ -62,5 +62,6 @@ func fitLoad(l *scenarios.Load, sendable []workloads.Workload) {
 	maps.DeleteFunc(mix, func(operation string, _ int) bool { _, can := operations[operation]; return !can })
 	if len(mix) > 0 && len(mix)+len(names) < len(l.Mix)+len(l.Workloads) {
 		l.Workloads, l.Mix, l.Mixes = names, mix, nil
+		l.DropOtherWorkloads()
 	}
 }

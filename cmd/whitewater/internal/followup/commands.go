@@ -107,6 +107,7 @@ func smallerValues(l scenarios.Load) units.Size {
 // halfTheLoad is the flag that halves the rate, or the clients of a closed loop; "" if neither is possible.
 func halfTheLoad(s *scenarios.Scenario) string {
 	switch clients := s.Load.Clients.For(s.Target.Nodes); {
+	case len(s.Load.OwnRates)+len(s.Load.OwnClients) > 0: // nothing says which workload was too much
 	case s.Load.Rate > 0 && len(s.Load.Stages) == 0:
 		return "--rate " + (s.Load.Rate / 2).String()
 	case clients > 1:

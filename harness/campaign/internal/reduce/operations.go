@@ -15,12 +15,13 @@ func withoutWorkloads(l scenarios.Load) (all []edit) {
 	for _, name := range l.Workloads {
 		all = append(all, func(c *Case) bool {
 			l := &c.Load
-			had := len(l.Workloads)
+			had, sharing := len(l.Workloads), len(l.SharingClients())
 			l.Workloads = slices.DeleteFunc(slices.Clone(l.Workloads), func(other string) bool { return other == name })
 			if len(l.Workloads) == had || len(l.Workloads) == 0 {
 				return false
 			}
-			l.Clients = units.Count{N: max(1, l.Clients.For(c.Target.Nodes)/had*len(l.Workloads))}
+			l.DropOtherWorkloads()
+			l.Clients = units.Count{N: max(1, l.Clients.For(c.Target.Nodes)/max(1, sharing)*len(l.SharingClients()))}
 			c.dropOperations(func(operation string) bool {
 				return !slices.ContainsFunc(loadsOf(*l), func(w workloads.Workload) bool { return w.PartOf(map[string]int{operation: 1}) != nil })
 			})

@@ -174,6 +174,7 @@ func (sp *Space) calibrationScenario(rng Random) *scenarios.Scenario {
 	s.Target.Nodes = cmp.Or(sp.Nodes, 3)
 	w := sp.Workloads[0]
 	s.Load.Workloads, s.Load.Mix = []string{w.Name}, maps.Clone(w.Params.Mix)
+	s.Load.OwnRates, s.Load.OwnClients = nil, nil
 	maps.DeleteFunc(s.Load.Mix, func(_ string, weight int) bool { return weight == 0 })
 	s.Load.Duration, s.Load.Rate, s.Load.Timeout = 3*time.Second, 50, 500*time.Millisecond
 	for ; l.Trials < calibrationRuns; l.Trials++ {

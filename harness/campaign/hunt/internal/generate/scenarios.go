@@ -101,6 +101,7 @@ func (s *draft) send(rng Random, of ...workloads.Workload) {
 	const usual = 10
 	l := &s.Load
 	l.Workloads, l.Mix, l.Mixes, l.Requests = nil, map[string]int{}, nil, nil
+	l.OwnRates, l.OwnClients = nil, nil
 	for _, w := range of {
 		l.Workloads = append(l.Workloads, w.Name)
 		if len(w.Params.Mix) == 0 {
