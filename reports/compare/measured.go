@@ -258,6 +258,12 @@ func (c *Comparison) passReason() string {
 	if unseen != nil {
 		reason = "no significant regression; the noise could hide up to " + list(unseen)
 	}
+	if names := c.unconfirmed(); names != nil {
+		reason = "no confirmed regression; worse in these runs, but possibly by chance: " + list(names)
+		if unseen != nil {
+			reason += "; the noise could hide up to " + list(unseen)
+		}
+	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.noisy && r.disturbed }) {
 		reason += "; during and after faults, the noise could hide as much as the intervals show"
 	}
@@ -276,6 +282,27 @@ func (c *Comparison) passReason() string {
 	return reason
 }
 
+// isUnconfirmed reports whether a row passes although its whole interval is on the worse side. A verdict of worse takes more: the interval
+// must be beyond the tolerance, and the change must stay significant after a correction for the number of metrics.
+func (r Row) isUnconfirmed() bool {
+	worse := r.Lo > 0
+	if r.Higher {
+		worse = r.Hi < 0
+	}
+	passes := r.Verdict == "same" && r.claim == nil
+	return passes && r.noisy && worse
+}
+
+// unconfirmed returns the names of such rows, among those that decide the comparison.
+func (c *Comparison) unconfirmed() (names []string) {
+	for _, r := range c.Rows {
+		if r.isUnconfirmed() && !r.OfMembers {
+			names = append(names, r.Name())
+		}
+	}
+	return names
+}
+
 // ShowVerdict writes the verdict for a reader. "same" stands for every row that passes without being better.
 func (r Row) ShowVerdict() string {
 	switch {
@@ -285,6 +312,8 @@ func (r Row) ShowVerdict() string {
 		return "negligible"
 	case r.OfMembers && r.Verdict == "worse":
 		return "worse, not gated"
+	case r.isUnconfirmed():
+		return "worse, unconfirmed"
 	case r.noisy:
 		return "within noise"
 	case r.Verdict == "same" && math.Abs(r.Change) > defaultTolerance:

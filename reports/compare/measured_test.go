@@ -1,6 +1,7 @@
 package compare_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -164,5 +165,22 @@ func TestAClaimCanAllowMoreErrors(t *testing.T) {
 	}
 	if c := judged(t, base, other, "read.p50 < +25%", "error_rate < +80%"); c.Exit != summary.ExitPass {
 		t.Errorf("with a limit for errors: exit code %d, %s", c.Exit, c.Reason)
+	}
+}
+
+// A row can pass for lack of evidence although its interval excludes "no change". Nothing may then call it insignificant.
+func TestALabelAgreesWithItsInterval(t *testing.T) {
+	base := withMetric(1, "recovery.max", 1, 1.02, 1.04, 1.06, 1.08, 1.1)
+	other := withMetric(1001, "recovery.max", 1.11, 1.15, 1.2, 1.25, 1.3, 1.4)
+	c := compare.Compare(base, other, .2)
+	at := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Name() == "recovery.max" })
+	if r := c.Rows[at]; r.Lo <= 0 || r.ShowVerdict() != "worse, unconfirmed" {
+		t.Errorf("the interval %s has the label %q", r.ShowInterval(), r.ShowVerdict())
+	}
+	if c.Exit != summary.ExitPass || !strings.Contains(c.Reason, "possibly by chance: recovery.max") {
+		t.Errorf("exit code %d: %s", c.Exit, c.Reason)
+	}
+	if text := c.Text(false, 40); !strings.Contains(text, "! worse, but not confirmed") {
+		t.Errorf("the narrow table doesn't explain its mark:\n%s", text)
 	}
 }

@@ -40,6 +40,9 @@ func (c *Comparison) Text(verbose bool, width int) string {
 	rows := c.tableText(verbose, true)
 	if width > 0 && layout.IsWider(rows, width) {
 		rows = c.tableText(false, false) + "  ✗ worse · ✓ better, or claim met · ? undecided · ~ no significant regression\n"
+		if slices.ContainsFunc(c.Rows, Row.isUnconfirmed) {
+			rows += "  ! worse, but not confirmed to be beyond the tolerance\n"
+		}
 	}
 	b.WriteString(rows + "\n")
 	writeClaims(&b, c.Claims, width)
@@ -106,6 +109,9 @@ func (c *Comparison) table() table.Table {
 func (r Row) mark() string {
 	if r.claim != nil {
 		return claimMarks[*r.claim]
+	}
+	if r.isUnconfirmed() {
+		return "!"
 	}
 	return marks[r.Verdict]
 }

@@ -120,6 +120,7 @@ func loadsOf(s *scenarios.Scenario, run string) ([]Load, error) {
 			Serializable: s.Load.Consistency == "s", TTL: int64(s.Load.TTL / time.Second), Hold: s.Load.Hold,
 			RangeLimit: int64(s.Load.Limit), Sequential: s.Load.Keys.Sequential, KeySpace: s.Load.Keys.KeySpace,
 			RWRatio: s.Load.RWRatio, TxnOps: s.Load.TxnOps, Changes: fit.MixChanges(s.Load, l.Workload), Shared: len(loads) > 1,
+			CountOnly: s.Load.CountOnly, KeysOnly: s.Load.KeysOnly, Locks: s.Load.Locks,
 			Distribution: s.Load.Keys.Distribution, Compressible: s.Load.Keys.Compressible, FirstPage: s.Load.FirstPage,
 			TxnReadPercent: s.Load.TxnReadPercent, Watchers: s.Load.Watchers, Streams: s.Load.Streams, Events: s.Load.Events,
 		})
