@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
@@ -89,6 +90,11 @@ func act(words []string) error {
 			copy(mapped[2*pageBytes:], words[2])
 		}
 		return err
+	case "msync": // msync FILE PAGE syncs one page through a mapping that begins with the page before it, if there is one
+		page, _ := strconv.Atoi(words[2])
+		return open(os.O_RDWR, func(f *os.File) error { return syncPage(f, page) })
+	case "datasync": // datasync FILE
+		return open(os.O_RDWR, func(f *os.File) error { return syscall.Fdatasync(int(f.Fd())) })
 	case "sync-all":
 		syscall.Sync()
 		return nil
@@ -237,6 +243,18 @@ func (tr *trial) files() string {
 	return strings.Join(all, " ")
 }
 
+func syncPage(f *os.File, page int) error {
+	first := max(0, page-1)
+	mapped, err := syscall.Mmap(int(f.Fd()), int64(first*pageBytes), 2*pageBytes, syscall.PROT_READ, syscall.MAP_SHARED)
+	if err != nil {
+		return err
+	}
+	if _, _, errno := syscall.Syscall(syscall.SYS_MSYNC, uintptr(unsafe.Pointer(&mapped[(page-first)*pageBytes])), 1, syscall.MS_SYNC); errno != 0 {
+		return errno
+	}
+	return syscall.Munmap(mapped)
+}
+
 // A power loss drops exactly what wasn't synced.
 func TestPowerLoss(t *testing.T) {
 	for _, c := range []struct{ name, script, written, left string }{
@@ -249,6 +267,10 @@ func TestPowerLoss(t *testing.T) {
 		{"reserved", "grow a, sync a, write a one", "a=one", "a="},
 		{"another range synced", "grow a, write a one, sync a, write a two, dsync a", "a=two", "a=one"},
 		{"a range synced, and then all of it", "grow a, sync a, dsync a, write a two, sync a", "a=two", "a=two"},
+		{"another mapped page synced", "grow a, write a one, sync a, write a two, msync a 1", "a=two", "a=one"},
+		{"another mapping synced", "grow a, write a one, sync a, write a two, msync a 2", "a=two", "a=one"},
+		{"its mapped page synced", "grow a, write a one, sync a, write a two, msync a 0", "a=two", "a=two"},
+		{"a mapped page synced, and then all data", "grow a, sync a, write a two, msync a 2, datasync a", "a=two", "a=two"},
 		{"everything synced", "mkdir d, write d/a one, sync-all, write b two", "b=two d/ d/a=one", "d/ d/a=one"},
 		{"punched", "grow a, write a one, sync a, punch a", "a=", "a=one"},
 		{"punched durably", "grow a, write a one, sync a, punch a, sync a", "a=", "a="},

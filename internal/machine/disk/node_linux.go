@@ -162,6 +162,9 @@ func (n *node) Fsync(ctx context.Context, f fs.FileHandle, flags uint32) syscall
 	var offset, length int64
 	if caller, known := fuse.FromContext(ctx); known {
 		offset, length = n.ranges.take(caller.Pid)
+		if length == 0 && flags&dataOnly != 0 {
+			offset, length = h.msyncRange(ctx, int(caller.Pid))
+		}
 	}
 	return n.disk.beginFileSync(h, offset, length).Finish(flags&dataOnly != 0)
 }

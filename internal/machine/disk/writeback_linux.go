@@ -70,13 +70,14 @@ func (d *Disk) reopen(inode uint64) (own *handle, err error) {
 	return nil, nil
 }
 
-// mapping is a range of a process's memory through which it can change a file of the disk.
+// mapping is a range of a process's memory that it shares with a file of the disk.
 type mapping struct {
 	start, end, offset int64
 	inode              uint64
+	writable           bool
 }
 
-// mappingsOf reads a process's shared, writable mappings of files on a simulated disk. It only has one such disk.
+// mappingsOf reads a process's shared mappings of files on a simulated disk. It only has one such disk.
 func mappingsOf(pid int) (all []mapping, err error) {
 	mounts, err := os.ReadFile(fmt.Sprintf("/proc/%d/mountinfo", pid))
 	if errors.Is(err, syscall.EINVAL) { // it is exiting
@@ -100,7 +101,8 @@ func mappingsOf(pid int) (all []mapping, err error) {
 		var access string
 		var major, minor int
 		_, err := fmt.Sscanf(line, "%x-%x %s %x %x:%x %d", &m.start, &m.end, &access, &m.offset, &major, &minor, &m.inode)
-		if err == nil && access[1] == 'w' && access[3] == 's' && slices.Contains(devices, fmt.Sprint(major, ":", minor)) {
+		if err == nil && access[3] == 's' && slices.Contains(devices, fmt.Sprint(major, ":", minor)) {
+			m.writable = access[1] == 'w'
 			all = append(all, m)
 		}
 	}
@@ -110,6 +112,7 @@ func mappingsOf(pid int) (all []mapping, err error) {
 // writeBack writes the pages that a process has changed through its mappings.
 func (d *Disk) writeBack(pid int) error {
 	mappings, err := mappingsOf(pid)
+	mappings = slices.DeleteFunc(mappings, func(m mapping) bool { return !m.writable })
 	if len(mappings) == 0 {
 		return err
 	}
