@@ -73,6 +73,14 @@ func (s *Summary) Busy() string {
 	return claims.DescribeDelay(d)
 }
 
+// DelayedFigures names the figures that suffer if the machine or Whitewater delays the load. A closed loop then sends fewer requests.
+func (s *Summary) DelayedFigures() string {
+	if s.Latency.Open {
+		return "latencies"
+	}
+	return "rates and latencies"
+}
+
 // delayedShares returns Document.Delayed, for the figures that decide a comparison. Without a phase in its name, an operation's figure is
 // that of its typical phase.
 func (s *Summary) delayedShares(facts claims.Facts, stated []claims.Claim) map[string]float64 {

@@ -245,7 +245,7 @@ func (b *block) warnings() {
 		b.row("", "%s", b.style.paint(result.Plural(more, "similar warning")+" "+b.elsewhere(), dim))
 	}
 	if reason := b.s.Untrusted(); reason != "" {
-		b.row("warning", "%s", b.style.paint("latencies are not reliable: "+reason, yellow))
+		b.row("warning", "%s", b.style.paint(b.s.DelayedFigures()+" are not reliable: "+reason, yellow))
 	}
 	for _, allowed := range b.s.Allowed {
 		b.row("warning", "%s", b.style.paint("allowed by --allow: "+allowed, yellow))

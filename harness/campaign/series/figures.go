@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/ci"
+	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/compare"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -42,13 +43,28 @@ func (s *Series) measure() *measurements {
 	for i, r := range results {
 		if hasFigures(r.Summary) {
 			document := r.Summary.Document()
-			cells[i].Run, summaries[i] = &document, r.Summary
+			cells[i].Run, summaries[i] = new(withDoubtedRates(document)), r.Summary
 			runs = append(runs, compare.Run{Document: document, Settings: r.Scenario.Settings()})
 		}
 	}
 	groups := figures.New(axes, cells)
 	s.measured = &measurements{groups, compare.Tables(groups, summaries), compare.Caveats(runs)}
 	return s.measured
+}
+
+// withDoubtedRates marks the rates of a closed loop on a busy machine as lower bounds. Otherwise, the cell that met other programs would
+// just look slower than its neighbors.
+func withDoubtedRates(d summary.Document) summary.Document {
+	if d.Loop != "closed" || d.Fidelity.Busy == "" {
+		return d
+	}
+	d.LowerBounds = slices.Clone(d.LowerBounds)
+	for name := range d.Metrics {
+		if c, err := claims.ParseName(name); err == nil && c.Unit == claims.Rate {
+			d.LowerBounds = append(d.LowerBounds, name)
+		}
+	}
+	return d
 }
 
 // hasFigures reports whether a run has measured a load and reached a verdict. The figures of an aborted run would distort the range.

@@ -22,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -110,6 +111,29 @@ func TestLayout(t *testing.T) {
 		want, unread := os.ReadFile(path)
 		if err != nil || unread != nil || text.String() != string(want) || layout.IsWider(text.String(), cmp.Or(s.Width, table.LogWidth)) {
 			t.Errorf("%s differs, or is too wide (make golden rewrites it): %v, %v\n%s", path, err, unread, &text)
+		}
+	}
+}
+
+func TestABusyMachineCastsDoubtOnAClosedLoopsRate(t *testing.T) {
+	for _, c := range []struct {
+		open    bool
+		steal   float64
+		doubted bool
+	}{{false, .3, true}, {false, 0, false}, {true, .3, false}} {
+		h := &history.History{Meta: history.Meta{LoadStart: time.Second, LoadEnd: 3 * time.Second, Open: c.open}}
+		for at := h.Meta.LoadStart; at < h.Meta.LoadEnd; at += 10 * time.Millisecond {
+			op := history.Op{Due: at, Call: at, Return: at + time.Millisecond}
+			op.Request.Kind, op.Result.Outcome = history.Get, history.OK
+			h.Ops = append(h.Ops, op)
+		}
+		run := reports.Summarise(h, nil, reports.Options{Fidelity: summary.Fidelity{Steal: c.steal}})
+		s := finished(t, Repeat(campaign.Job{Scenario: calm(1)}, 2), run)
+		if marked := strings.Contains(s.text(), "≥ 100/s"); marked != c.doubted {
+			t.Errorf("%+v:\n%s", c, s.text())
+		}
+		if warned := run.Untrusted() != "" && strings.Contains(run.DelayedFigures(), "rates"); warned != c.doubted {
+			t.Errorf("%+v: the warning is about %s", c, run.DelayedFigures())
 		}
 	}
 }
