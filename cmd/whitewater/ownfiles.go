@@ -25,7 +25,7 @@ var fingerprints = map[string]*regexp.Regexp{
 	"html": regexp.MustCompile(`^<!doctype html>\n<html lang="[\w-]+">\n<head>\n<meta charset="utf-8">\n` +
 		`<meta http-equiv="Content-Security-Policy" .*\n<meta name="viewport" .*\n<meta name="color-scheme" `),
 	"metrics":  regexp.MustCompile(`^# TYPE whitewater_`),
-	"json":     regexp.MustCompile(strings.Join(jsonFingerprints, "|")),
+	"json":     regexp.MustCompile(`\n +"schema": "whitewater/`),
 	"markdown": regexp.MustCompile(regexp.QuoteMeta(markdownSignature) + `$|^## (✅ PASS|❌ VIOLATION|📉 CLAIM MISSED|❔ UNKNOWN): `),
 	"baseline": regexp.MustCompile(`^\{"schema":"whitewater/verdict/`),
 	"schema":   regexp.MustCompile(`\n  "title": "Whitewater scenario"`),
@@ -33,16 +33,6 @@ var fingerprints = map[string]*regexp.Regexp{
 	"text":     regexp.MustCompile(`^` + history.ExportStart + `\n`),
 	"edn":      regexp.MustCompile(`^.* :whitewater "` + history.ExportStart + `"`),
 	"csv":      regexp.MustCompile(`^index,process,node,stage,f,key,`),
-}
-
-// jsonFingerprints match the documents that --json writes. Not all of them name a schema.
-var jsonFingerprints = []string{
-	`\n +"schema": "whitewater/`,
-	`\n +"noticed": `,    // selftest
-	`\n +"finding": \d`,  // findings of a hunt that were tested again
-	`\n +"fixed_runs": `, // specimens run
-	`^\{\n +"verdict": .*\n +"exit_code": .*\n +"findings": `,          // regression tests
-	`(?s)^\{\n +"(symptom|claims)": .*\n +"runs": \d+,\n +"seconds": `, // the cause that shrink has found
 }
 
 // checkReportPaths rejects a command line if one of its reports would replace another kind of file, or another of its reports.

@@ -47,6 +47,12 @@ type Trial struct {
 	Status regression.Status `json:"status,omitempty"`
 }
 
+// trialDocument is a retest's result for programs.
+type trialDocument struct {
+	Schema string `json:"schema"`
+	*Trial
+}
+
 const trialsFile = "replays.jsonl"
 
 // Retest returns a retest of the finding that a run shows, or nil if the run is neither that of a finding nor a replay of it.
@@ -108,7 +114,7 @@ func (t *Retest) Conclude(signal int) (campaign.Outcome, error) {
 	if f.Known != nil {
 		o.Text += "  known   " + f.known() + "\n"
 	}
-	o.Document, o.Problem = trial, errors.Join(o.Problem, problem)
+	o.Document, o.Problem = trialDocument{"whitewater/retest/1", trial}, errors.Join(o.Problem, problem)
 	return o, err
 }
 

@@ -101,6 +101,7 @@ func (t *Test) progress() string {
 
 // document is a suite's result for programs.
 type document struct {
+	Schema   string         `json:"schema"`
 	Verdict  string         `json:"verdict"`
 	ExitCode int            `json:"exit_code"`
 	Findings []testDocument `json:"findings"`
@@ -123,7 +124,7 @@ type testDocument struct {
 }
 
 func (s *Suite) outcome() campaign.Outcome {
-	doc := document{Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit()}
+	doc := document{Schema: "whitewater/regression/1", Verdict: strings.ToLower(reports.Word(s.exit())), ExitCode: s.exit()}
 	for _, t := range s.Tests {
 		entry := testDocument{t.Name, t.Title(), t.Status(), t.Reason(), t.Rate.Runs, t.Rate.Shown, t.others, t.unjudged, t.Chance(), "", t.fallback(), t.unchanged}
 		if t.Exit() == reports.ExitViolation {

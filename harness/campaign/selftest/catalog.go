@@ -29,15 +29,15 @@ func catalog(opts Options) (all []*trial, err error) {
 			return nil, err
 		}
 		job := campaign.Job{Scenario: s}
-		all = append(all, &trial{Name: name, Kind: control, Doc: s.Doc, Workload: strings.Join(s.Load.Workloads, ","), job: job})
+		all = append(all, &trial{Schema: schema, Name: name, Kind: control, Doc: s.Doc, Workload: strings.Join(s.Load.Workloads, ","), job: job})
 	}
 	for _, b := range memkv.Bugs {
 		job := campaign.Job{Scenario: scenarioFor(b, opts.Duration), Run: inMemory(opts.Temp)}
-		all = append(all, &trial{Name: b.Name, Kind: bug, Doc: b.Doc, Workload: b.Workload, Expected: b.Caught, job: job})
+		all = append(all, &trial{Schema: schema, Name: b.Name, Kind: bug, Doc: b.Doc, Workload: b.Workload, Expected: b.Caught, job: job})
 	}
 	for _, m := range generate.Mutations() {
 		job := campaign.Job{Run: mutated(m)}
-		all = append(all, &trial{Name: m.Name, Kind: mutation, Doc: m.Doc, Expected: m.Caught, job: job})
+		all = append(all, &trial{Schema: schema, Name: m.Name, Kind: mutation, Doc: m.Doc, Expected: m.Caught, job: job})
 	}
 	return all, nil
 }

@@ -32,8 +32,12 @@ const (
 	mutation = "mutation" // a history with an error
 )
 
+// schema names the format of a trial in JSON.
+const schema = "whitewater/selftest/1"
+
 // trial is one planted mistake, and the checks that noticed it.
 type trial struct {
+	Schema   string   `json:"schema"`
 	Name     string   `json:"name"`
 	Kind     string   `json:"kind"`
 	Doc      string   `json:"doc"`

@@ -143,7 +143,13 @@ func (s *Searches) Record(r campaign.Result) error {
 	if err := campaign.Append(filepath.Join(s.opts.Store, file), f); err != nil {
 		return err
 	}
-	return s.opts.Show(campaign.Outcome{Exit: f.exit(), Text: f.text(), Document: f})
+	return s.opts.Show(campaign.Outcome{Exit: f.exit(), Text: f.text(), Document: document{"whitewater/specimen/1", f}})
+}
+
+// document is a search's result for programs.
+type document struct {
+	Schema string `json:"schema"`
+	*Search
 }
 
 // Conclude implements campaign.Strategy. All searches have been shown, so only the exit code is left.

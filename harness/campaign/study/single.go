@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -139,7 +140,7 @@ func (t *Single) Conclude(signal int) (campaign.Outcome, error) {
 	}
 	o := campaign.Outcome{Exit: signal, Text: b.String(), Problem: errors.Join(t.problem, err)}
 	if t.Cause != nil {
-		o.Document = t.Cause
+		o.Document = causeDocument{"whitewater/cause/1", t.Cause}
 	}
 	return o, nil
 }
@@ -232,4 +233,10 @@ func (t *Single) runRows() [][]string {
 		rows = append(rows, []string{"next", next.Command}, []string{"", next.Purpose})
 	}
 	return rows
+}
+
+// causeDocument is the result for programs.
+type causeDocument struct {
+	Schema string `json:"schema"`
+	*cause.Cause
 }
