@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -25,9 +26,8 @@ func (r *Runner) AskServer(ctx context.Context, s *scenarios.Scenario, store *ta
 	if store == nil || store.API == "" || r.Connects || SkipProbes || !slices.ContainsFunc(subjects, needsAdmin) {
 		return
 	}
-	recorded, err := readOnce(&r.servers, s.Target.Name, func() (*harness.Recorded, error) { return r.runBriefly(ctx, s.Target, nil) })
-	if err == nil {
-		store.NotEtcd = recorded.History.Meta.NotEtcd
+	if first, err := r.firstBriefRun(ctx, s.Target); err == nil {
+		store.NotEtcd = first.meta.NotEtcd
 	}
 }
 
@@ -37,43 +37,57 @@ func (r *Runner) OutlivesRuns(ctx context.Context, s *scenarios.Scenario, store 
 	if store == nil || store.API == "" || r.Simulated || SkipProbes {
 		return false, nil
 	}
-	var began int64
-	noteRevision := func(c *cluster.Cluster) { began = c.API.FirstRevision }
 	const firstInEmptyStore = 2
-	first, err := r.runBriefly(ctx, s.Target, noteRevision)
-	if err != nil || began <= firstInEmptyStore {
+	first, err := r.firstBriefRun(ctx, s.Target)
+	if err != nil || first.firstRevision <= firstInEmptyStore {
 		return false, err
 	}
-	_, err = r.runBriefly(ctx, s.Target, noteRevision)
-	return err == nil && began > first.History.Meta.RevisionOffset, err
+	second, err := r.runBriefly(ctx, s.Target)
+	return err == nil && second.firstRevision > first.meta.RevisionOffset, err
 }
 
-// runBriefly records a few requests to a target, without faults, and keeps no files. In real time, it passes the cluster to launched,
-// which may be nil.
-func (r *Runner) runBriefly(ctx context.Context, t scenarios.Target, launched func(*cluster.Cluster)) (*harness.Recorded, error) {
+// briefRun is what a few requests have shown about a store.
+type briefRun struct {
+	meta          history.Meta
+	firstRevision int64 // 0 in simulated time
+}
+
+// firstBriefRun only runs a target file the first time that it is asked about it.
+func (r *Runner) firstBriefRun(ctx context.Context, t scenarios.Target) (briefRun, error) {
+	return readOnce(&r.servers, t.Name, func() (briefRun, error) { return r.runBriefly(ctx, t) })
+}
+
+// runBriefly sends a few requests to a target, without faults, and keeps no files.
+func (r *Runner) runBriefly(ctx context.Context, t scenarios.Target) (run briefRun, err error) {
 	s := scenarios.Default()
 	s.Seed, s.Target = 1, t
 	s.Target.Net = t.Net && (r.Simulated || ThisMachine(capability.OfFeature(capability.Namespaces)) == nil) // the real run may do without
 	s.Load.Rate, s.Load.Duration, s.Load.Warmup, s.Load.Clients = 20, 200*time.Millisecond, 0, units.Count{N: t.Nodes}
 	ready, err := r.Prepare(ctx, campaign.Job{Scenario: s})
 	if err != nil {
-		return nil, err
+		return run, err
 	}
 	root, err := os.MkdirTemp("", "whitewater-")
 	if err != nil {
-		return nil, err
+		return run, err
 	}
 	defer os.RemoveAll(root)
-	if r.Simulated {
-		return r.Simulator.Run(ctx, simulation.Config{Scenario: s, Target: ready.store, Store: root})
-	}
 	driver := ready.Driver
 	driver.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		c, err := ready.Driver.Launch(ctx, spec)
-		if err == nil && launched != nil {
-			launched(c)
+		if err == nil {
+			run.firstRevision = c.API.FirstRevision
 		}
 		return c, err
 	}
-	return harness.Run(ctx, harness.Config{Scenario: s, Driver: driver, Store: root})
+	var recorded *harness.Recorded
+	if r.Simulated {
+		recorded, err = r.Simulator.Run(ctx, simulation.Config{Scenario: s, Target: ready.store, Store: root})
+	} else {
+		recorded, err = harness.Run(ctx, harness.Config{Scenario: s, Driver: driver, Store: root})
+	}
+	if err == nil {
+		run.meta = recorded.History.Meta
+	}
+	return run, err
 }
