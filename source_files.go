@@ -106,6 +106,7 @@ import "embed"
 //go:embed internal/machine/refusals/*[^t].go
 //go:embed internal/machine/rejoin/*[^t].go
 //go:embed internal/machine/room/*[^t].go
+//go:embed internal/machine/signals/*[^t].go
 //go:embed internal/machine/sleep/*[^t].go
 //go:embed internal/machine/sockets/*[^t].go
 //go:embed internal/machine/valuetrace/*[^t].go

@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -33,7 +34,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 			return err
 		}
 	}
-	redactor := cfg.redactor()
+	redactor := secrets.OfRun(cfg.Driver.Secrets)
 	redactLogs, err := guardLogs(r.Run, redactor)
 	if err != nil {
 		return err

@@ -13,11 +13,6 @@ import (
 // foreignLogs are the patterns of the logs that can quote other programs, apart from those of members, which their driver redacts.
 var foreignLogs = []string{ClientsFolder + "/*.log", CommandsFolder + "/*.log", ClientLogFile, GeneratorsLog, LogFile}
 
-// redactor returns one for all secrets of the run: the driver's, and those that other programs inherit from this one.
-func (cfg Config) redactor() secrets.Redactor {
-	return secrets.Union(cfg.Driver.Secrets, secrets.Inherited()).Redactor()
-}
-
 // guardLogs returns a function that redacts the logs of a run once they are closed. Until then, whitewater cleanup would remove the output
 // of its client programs and commands.
 func guardLogs(run *store.Run, redactor secrets.Redactor) (redact func() error, err error) {

@@ -18,17 +18,15 @@ import (
 // carry out its faults. store is nil unless a target file describes it.
 func Handshake(ctx context.Context, s *scenarios.Scenario, store *target.Store, client *clients.Program) error {
 	var probes []history.Kind // around faults; a built-in store has its own client for them
+	var storeSecrets secrets.Values
 	if store != nil {
-		probes = []history.Kind{history.Get, history.Put}
+		probes, storeSecrets = []history.Kind{history.Get, history.Put}, store.AllSecrets()
 	}
 	needs, err := Needs(s, probes...)
 	if err != nil {
 		return err
 	}
-	client.Redactor = secrets.Inherited().Redactor()
-	if store != nil {
-		client.Redactor = append(secrets.Values(store.AllSecrets()).Redactor(), client.Redactor...)
-	}
+	client.Redactor = secrets.OfRun(storeSecrets)
 	err = client.Check(ctx, needs)
 	if _, broken := errors.AsType[*cluster.EnvironmentError](err); broken {
 		return err

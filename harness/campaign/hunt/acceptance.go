@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/lookalike"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/machine/durable"
 	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -156,7 +157,7 @@ func (f *Finding) proposal(store string) *accepted.Entry {
 		}
 	}
 	if len(f.Takes.NotOn) > 0 {
-		e.FileSystems = union(f.Takes.On, []string{"posix"})
+		e.FileSystems = union(f.Takes.On, []string{string(durable.POSIX)})
 	}
 	return e
 }

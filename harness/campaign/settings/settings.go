@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/internal/machine/durable"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -69,5 +70,5 @@ func Setup(s *scenarios.Scenario, chosen []string, p *profile.Profile) (names []
 	for _, setting := range Changed(WithDriverSettings(Pin(s, chosen, p).Target, p), p) {
 		names = append(names, setting.Name)
 	}
-	return names, cmp.Or(s.Target.FileSystem, "posix") // a disk of no particular kind can lose more than ext4 or XFS
+	return names, cmp.Or(s.Target.FileSystem, string(durable.POSIX)) // a disk of no particular kind can lose more than ext4 or XFS
 }

@@ -57,7 +57,7 @@ var layers = []layer{
 	}},
 	{"the machine", []part{
 		{dir: "internal/machine/probes", imports: "internal/capability internal/machine internal/simulation/tracer/sandbox"},
-		{dir: "internal/simulation/tracer", imports: "internal/simulation internal/machine/container"},
+		{dir: "internal/simulation/tracer", imports: "internal/simulation internal/machine/container internal/machine/signals"},
 		{dir: "internal/simulation", imports: "history cluster/levers"},
 		{dir: "internal/program", imports: "history internal/machine/sleep"},
 		{dir: "internal/source", imports: "internal/machine/cache"},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/machine/signals"
 )
 
 // UnknownStatus is the status of a server that has ended, if the system doesn't say how.
@@ -99,6 +100,5 @@ func IsCrash(status string) bool {
 
 // IsCrashSignal reports whether a status is that of a signal which a process brings on itself.
 func IsCrashSignal(status string) bool {
-	signals := []syscall.Signal{syscall.SIGILL, syscall.SIGTRAP, syscall.SIGABRT, syscall.SIGBUS, syscall.SIGFPE, syscall.SIGSEGV}
-	return slices.ContainsFunc(signals, func(signal syscall.Signal) bool { return strings.HasPrefix(status, "signal: "+signal.String()) })
+	return slices.ContainsFunc(signals.Crashes, func(signal syscall.Signal) bool { return strings.HasPrefix(status, "signal: "+signal.String()) })
 }

@@ -51,6 +51,9 @@ func Inherited() Values {
 	return all
 }
 
+// OfRun returns a redactor for all secrets of a run: the store's, and those that other programs inherit from this one.
+func OfRun(store Values) Redactor { return Union(store, Inherited()).Redactor() }
+
 // FindNamed adds the value of a variable or a header if its name says that it is a secret, and otherwise the secrets in it.
 func (all Values) FindNamed(name, value string) {
 	if isSecretName.MatchString(name) {

@@ -6,12 +6,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
+	"github.com/whitewater-kv/whitewater/internal/machine/durable"
 	"github.com/whitewater-kv/whitewater/internal/search/ddmin"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
 // The file systems that a scenario can name.
-const Ext4, XFS, POSIX = "ext4", "xfs", "posix"
+const Ext4, XFS, POSIX = string(durable.Ext4), string(durable.XFS), string(durable.POSIX)
 
 // InvolvesDisks reports whether the file system can matter for a symptom. A kill leaves the same files on all of them.
 func InvolvesDisks(s *symptom.Symptom) bool {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/signals"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 )
 
@@ -33,8 +34,7 @@ func (p *process) noteAccept(listener *socket) {
 // reportEnd is called for a process that has left the kernel's list, but still has its descriptors.
 func (p *process) reportEnd(status unix.WaitStatus) {
 	k := p.kernel
-	signals := []unix.Signal{unix.SIGILL, unix.SIGTRAP, unix.SIGABRT, unix.SIGBUS, unix.SIGFPE, unix.SIGSEGV}
-	crashed := status.Signaled() && slices.Contains(signals, status.Signal())
+	crashed := status.Signaled() && slices.Contains(signals.Crashes, status.Signal())
 	switch {
 	case p == k.main: // the tracer ends in the same way
 	case len(p.served) > 0 && status == 0:
