@@ -33,6 +33,9 @@ func (j Judged) ShowValue() string {
 	if j.unsupported || math.IsNaN(j.Value) {
 		return NoFigure
 	}
+	if j.AtMost && !j.AtLeast && j.Verdict == Missed && !math.IsNaN(j.Lo) { // an upper bound alone wouldn't show why
+		return j.Show(j.Lo) + " – " + j.Show(j.Value)
+	}
 	return units.BoundMark(j.AtLeast, j.AtMost) + j.Show(j.Value)
 }
 

@@ -3,6 +3,7 @@ package summary
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -95,6 +96,9 @@ func TestWritesProveALeader(t *testing.T) {
 		got := summariseWith(t, h, "leader_gap < 2s").Claims[0]
 		if got.Verdict != c.want || !got.AtMost || got.Lo > float64(c.outage.Length()) {
 			t.Errorf("%s: %s at %s, and at least %s", c.name, got.Verdict, got.ShowValue(), got.Show(got.Lo))
+		}
+		if got.Verdict == claims.Missed && !strings.HasPrefix(got.ShowValue(), got.Show(got.Lo)) {
+			t.Errorf("%s: %s hides the bound that misses the claim", c.name, got.ShowValue())
 		}
 	}
 }
