@@ -32,9 +32,11 @@ func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
 		r := result.Brief(run)
 		faults[i], members[i], errors[i], ops = r.Faults, r.Members, r.Errors, distinct.Append(ops, run.Latency.Ops...)
 		for _, w := range run.Latency.Workloads {
-			for _, op := range w.Ops {
-				ofWorkloads = distinct.Append(ofWorkloads, workloadRow{w.Name, op})
+			row := workloadRow{w.Name, latency.All}
+			if len(w.Ops) == 1 {
+				row.op = w.Ops[0]
 			}
+			ofWorkloads = distinct.Append(ofWorkloads, row)
 		}
 		if len(run.Faults) > 0 {
 			phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
@@ -49,7 +51,7 @@ func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
 	return all
 }
 
-// workloadRow is an operation of one of several workloads.
+// workloadRow is one of several workloads, with its only kind of operation or else with all.
 type workloadRow struct{ workload, op string }
 
 // operations has rows for each operation in each phase and in each workload, and for the workloads' own figures. If there are several groups,
