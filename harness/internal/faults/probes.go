@@ -115,9 +115,10 @@ func (p *probes) hook(ctx context.Context, moment nemesis.Moment, hit nemesis.Hi
 	}
 }
 
-// holdBack keeps the load from the victims until they are healed. A list of requests is always sent as it is written.
+// holdBack keeps the load from the victims until they are healed. A list of requests is always sent as it is written, and so is a load that a
+// claim is about.
 func (p *probes) holdBack(hit nemesis.Hit) {
-	if !p.exact {
+	if !p.exact && !p.run.Choices.Measured {
 		p.run.Gates.Shut(hit.Nodes, p.run.Rec.Now())
 		hit.NoteHeldBack()
 	}

@@ -60,6 +60,7 @@ type Choices struct {
 	ToLeader     bool             // all clients connect to the leader
 	Only         *history.Request // the Get or Range that is sent in the place of each request of the load; nil = none
 	NoProbes     bool             // faults get neither probes nor witnesses
+	Measured     bool             // a claim is about the load, so none of it may be withheld
 	NamesRoles   bool             // the user has aimed a fault at the leader or a follower
 	AsksProgress bool             // the scenario has trials, or lists progress checks
 	LastWrite    int              // the size of the last write before a kill, in bytes; 0 = scenarios.DefaultLastWrite

@@ -52,7 +52,7 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 		plan.Duration = cmp.Or(plan.Duration, NoTimeLimit)
 	}
 	plan.choices.ToLeader, plan.choices.Only = s.Load.TargetLeader, onlyRead(s.Load)
-	plan.choices.NoProbes, plan.choices.LastWrite = s.Faults.NoProbes, lastWriteOf(s)
+	plan.choices.NoProbes, plan.choices.LastWrite, plan.choices.Measured = s.Faults.NoProbes, lastWriteOf(s), isMeasured(s)
 	isProgressCheck := func(step scenarios.Step) bool { return faultnames.IsProgress(step.Do) }
 	plan.choices.AsksProgress = s.Faults.Storm.Trials || slices.ContainsFunc(s.Faults.At, isProgressCheck)
 	plan.choices.NamesRoles = namesRoles(s)

@@ -138,13 +138,16 @@ func stormOf(s *scenarios.Scenario) nemesis.Schedule {
 	}
 	return storm.Plan(seed.Seed(s.Seed).Stream("storm"), storm.Options{
 		Faults: of.Of, Nodes: s.Target.Nodes, From: of.T, Until: s.Load.Duration, Election: s.StormPace(), LoadOnly: s.Faults.NoProbes,
-		Trials: of.Trials, Measured: slices.ContainsFunc(s.Claims, isAboutLoad),
+		Trials: of.Trials, Measured: isMeasured(s),
 	})
 }
 
-func isAboutLoad(stated scenarios.Claim) bool {
-	c, err := claims.Parse(stated.Expr)
-	return err == nil && !c.Metric.OfChecks
+// isMeasured reports whether a claim of a scenario is about its load.
+func isMeasured(s *scenarios.Scenario) bool {
+	return slices.ContainsFunc(s.Claims, func(stated scenarios.Claim) bool {
+		c, err := claims.Parse(stated.Expr)
+		return err == nil && !c.Metric.OfChecks
+	})
 }
 
 // namesRoles reports whether the user has aimed a fault at the leader or a follower. Any member will do where the target was drawn.
