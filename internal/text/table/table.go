@@ -18,7 +18,7 @@ type Table struct {
 	Notes   []string // they explain its symbols, and say what it leaves out
 }
 
-// Column is the head of a column. Keys come first, and extra columns last.
+// Column is the head of a column. Keys come first.
 type Column struct {
 	Name  string
 	Text  bool // its cells are words, and not numbers

@@ -57,3 +57,13 @@ func TestMarkdown(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestExtraColumnsMakeRoom(t *testing.T) {
+	faults := Table{Columns: slices.Concat(Keys("fault"), Extras("for"), Numbers("errors"), Extras("catchup"), Numbers("worst"))}
+	faults.Add("kill", "3 s", "1 %", "2 s", "n1")
+	for width, want := range map[int]string{40: "fault for errors catchup worst", 30: "fault for errors worst", 20: "fault errors worst"} {
+		if parts := faults.Parts(width, false); len(parts) != 1 || strings.Join(strings.Fields(parts[0][0]), " ") != want {
+			t.Errorf("at %d columns: %q", width, parts)
+		}
+	}
+}

@@ -29,7 +29,7 @@ func (t Table) Text(width int) (text string) {
 }
 
 // Parts returns the lines of a table, beginning with its head. Columns beyond the width continue in another part, which repeats the keys.
-// Extra columns only begin one if all are asked for.
+// Unless all columns are asked for, extra ones make room for the others, and never begin a part.
 func (t Table) Parts(width int, all bool) (parts [][]string) {
 	if len(t.Rows) == 0 {
 		return nil
@@ -42,6 +42,9 @@ func (t Table) Parts(width int, all bool) (parts [][]string) {
 		return sum
 	}
 	keys, needed := t.count(func(c Column) bool { return c.Key }), t.count(func(c Column) bool { return !c.Extra })
+	if extra := t.lastExtraBefore(needed); extra >= 0 && !all && used(0, needed)-len(gutter) > width {
+		return t.Select(func(i int) bool { return i != extra }).Parts(width, all)
+	}
 	for i := 0; i < keys && used(0, needed)-len(gutter) > width; i++ {
 		widths[i] = min(widths[i], max(widestKey, utf8.RuneCountInString(t.Columns[i].Name)))
 	}
@@ -64,6 +67,16 @@ func (t Table) count(kind func(Column) bool) (n int) {
 		}
 	}
 	return n
+}
+
+// lastExtraBefore returns the position of the last extra column before another, or -1.
+func (t Table) lastExtraBefore(end int) int {
+	for i := end - 1; i >= 0; i-- {
+		if t.Columns[i].Extra {
+			return i
+		}
+	}
+	return -1
 }
 
 func (t Table) widths() []int {
