@@ -164,6 +164,7 @@ import "embed"
 //go:embed reports/html/*[^t].go reports/html/asset.go reports/html/assets
 //go:embed reports/html/chinese/*.txt reports/html/chinese/*[^t].go
 //go:embed reports/internal/bounds/*[^t].go
+//go:embed reports/internal/demand/*[^t].go
 //go:embed reports/internal/junit/junit.go
 //go:embed reports/internal/pick/*[^t].go
 //go:embed reports/internal/result/*[^t].go reports/internal/result/chart.go reports/internal/result/result.go
@@ -171,7 +172,7 @@ import "embed"
 //go:embed reports/metrics/*[^t].go
 //go:embed reports/plots/*[^t].go reports/plots/plot.go reports/plots/throughput.go
 //go:embed reports/story/*[^t].go reports/story/text.go
-//go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/next.go reports/summary/outageverdict.go reports/summary/trust.go reports/summary/verdict.go
+//go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/impact.go reports/summary/next.go reports/summary/outageverdict.go reports/summary/trust.go reports/summary/verdict.go
 //go:embed reports/terminal/*[^t].go reports/terminal/result.go
 //go:embed scenarios/*[^t].go scenarios/builtin/*.yaml scenarios/claims/*.yaml scenarios/repeat.go scenarios/set.go scenarios/target.go
 //go:embed store/*[^t].go store/adopt.go store/intact.go store/list.go

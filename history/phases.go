@@ -15,9 +15,10 @@ type Phase struct {
 
 // Phases divides the load into consecutive spans. A fault's span lasts from its injection until its healing is done.
 //
-// Recovery follows. It lasts until no Outage has begun for ForGood, and from the end of the last one until the first second in which
+// Recovery follows. It lasts until no outage has begun for ForGood, and from the end of the last one until the first second in which
 // nothing is waiting from before, as many operations succeed as are due (within a tenth), and every member that is asked answers; and
 // in that second until nothing has been waiting for longer than a tenth of it and every member has begun to answer, or its end.
+// A member whose requests were withheld hasn't recovered before it is asked again.
 // A later outage is a recovery of its own, which begins a second earlier because of the operations that were under way. PhaseOf says
 // to which span an operation belongs.
 func Phases(h *History) []Phase {
@@ -35,8 +36,10 @@ type Phaser struct {
 	spans    []Phase // of the faults
 	next     int     // the first of them after which the phases aren't all known
 	outages  outageFinder
-	recent   []timing      // the operations that a recovery may still depend on
-	due      time.Duration // of the latest operation
+	withheld map[time.Duration][]NodeID // the members that got no load, by the end of their fault
+	asked    map[NodeID]bool            // the members that got some before the first fault
+	recent   []timing                   // the operations that a recovery may still depend on
+	due      time.Duration              // of the latest operation
 
 	phases     []Phase
 	settled    int           // how many of them come before that span's quiet phase
@@ -47,7 +50,7 @@ type Phaser struct {
 
 // NewPhaser returns a Phaser for a load between two times, with these faults.
 func NewPhaser(faults []Fault, from, to time.Duration) *Phaser {
-	p := &Phaser{from: from, to: to, at: from}
+	p := &Phaser{from: from, to: to, at: from, asked: map[NodeID]bool{}}
 	p.SetFaults(faults)
 	return p
 }
@@ -55,6 +58,12 @@ func NewPhaser(faults []Fault, from, to time.Duration) *Phaser {
 // SetFaults replaces the faults of a load that is still going on. What has changed must be later than the operations that were added.
 func (p *Phaser) SetFaults(faults []Fault) {
 	p.spans = slices.DeleteFunc(faultSpans(faults, p.to), func(span Phase) bool { return max(span.From, p.from) >= min(span.To, p.to) })
+	p.withheld = map[time.Duration][]NodeID{}
+	for _, f := range faults {
+		if f.HeldBack {
+			p.withheld[f.End] = append(p.withheld[f.End], f.Nodes...)
+		}
+	}
 	p.next = min(p.next, len(p.spans))
 	p.healed = p.healed && p.next < len(p.spans)
 	if !p.healed {
@@ -68,6 +77,9 @@ func (p *Phaser) Add(op *Op) {
 		return
 	}
 	p.outages.add(op)
+	if op.Call < p.spans[0].From && !p.asked[op.Node] {
+		p.asked[op.Node] = true
+	}
 	if op.Stage != Load {
 		return
 	}
@@ -158,17 +170,6 @@ func (p *Phaser) Known() time.Duration {
 
 // Phases are those that are known. The list is valid until the next call of Reach or SetFaults.
 func (p *Phaser) Phases() []Phase { return p.phases }
-
-// Outages are those that are known, in the order of their starts. One in which nothing was served may be there twice: for all
-// operations, and for writes.
-func (p *Phaser) Outages() (all []Outage) {
-	for i := range p.outages.services {
-		s := &p.outages.services[i]
-		all = slices.Concat(all, s.outages, s.suspected)
-	}
-	slices.SortStableFunc(all, func(a, b Outage) int { return cmp.Compare(a.From, b.From) })
-	return all
-}
 
 // lay adds the phases up to the next healing.
 func (p *Phaser) lay() {

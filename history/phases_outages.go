@@ -7,15 +7,9 @@ import (
 	"time"
 )
 
-// Outage is a time after the first fault in which clients were waiting or being refused, and no write succeeded, or no operation at
+// outage is a time after the first fault in which clients were waiting or being refused, and no write succeeded, or no operation at
 // all. It lasts at least a second, and several times as long as the usual gaps between answers before the first fault.
-type Outage struct {
-	From, To time.Duration
-	// Unasked is for how long no request was sent just before its end, so that the store may have been back that much earlier.
-	Unasked time.Duration
-	// Suspected says that it only has Unasked to report: too little was asked in it to call it an outage.
-	Suspected bool
-}
+type outage struct{ From, To time.Duration }
 
 // ForGood is how long a store must serve after an outage for the next one to count as a separate event.
 const ForGood = 10 * time.Second
@@ -25,8 +19,6 @@ const (
 	unusual = 4
 	// manyMissed requests in a row don't all go to a minority of the members by chance.
 	manyMissed = 20
-	// leastUnasked is the shortest time without a request that is reported.
-	leastUnasked = 50 * time.Millisecond
 )
 
 // outageFinder finds the outages of a load while its operations pass.
@@ -55,7 +47,6 @@ type service struct {
 	pending   int
 	succeeded time.Duration // the last success
 	failed    time.Duration // the last failure
-	unserved  time.Duration // the last call that failed, or had to wait
 	asking    bool          // clients have been waiting or failing without a success
 	since     time.Duration // from when
 
@@ -65,9 +56,8 @@ type service struct {
 	stopped  bool            // one was added since the last success
 	missed   int             // requests that went unserved since then
 
-	known     time.Duration // all outages before it are listed
-	outages   []Outage      // the last one may still grow
-	suspected []Outage
+	known   time.Duration // all outages before it are listed
+	outages []outage      // the last one may still grow
 }
 
 func (f *outageFinder) add(op *Op) {
@@ -122,7 +112,7 @@ func (f *outageFinder) known() time.Duration { return min(f.services[0].known, f
 
 // first returns the first outage that isn't over at one moment, and has lasted a second before another. One that begins later than that
 // belongs to whatever happens then.
-func (f *outageFinder) first(at, before time.Duration) (first Outage, found bool) {
+func (f *outageFinder) first(at, before time.Duration) (first outage, found bool) {
 	for i := range f.services {
 		all := f.services[i].outages
 		n := sort.Search(len(all), func(i int) bool { return all[i].To > at })
@@ -158,7 +148,6 @@ func (s *service) take(e edge) {
 
 // miss notes a call that failed, or had to wait.
 func (s *service) miss(call edge) {
-	s.unserved = call.at
 	s.missed++
 	if s.troubled == nil {
 		s.troubled = map[NodeID]bool{}
@@ -171,21 +160,13 @@ func (s *service) miss(call edge) {
 // giveUp ends an outage with its last failure if nothing has been sent since then for too long, as when the load rests.
 func (s *service) giveUp(now time.Duration) {
 	if s.asking && s.pending == 0 && now-s.failed >= s.shortestOutage() {
-		s.list(s.failed, 0)
+		s.list(s.failed)
 		s.asking = false
 	}
 }
 
 func (s *service) succeed(e edge) {
-	lastSign, unasked := max(s.unserved, s.succeeded), time.Duration(0)
-	if gap := e.at - e.took - lastSign; gap >= leastUnasked && !s.waited(e) { // one that waited was answered as soon as the store was back
-		unasked = gap
-	}
-	listed := s.list(e.at, unasked)
-	surprising := s.unserved > s.succeeded || unasked > unusual*s.usualGap()
-	if !listed && unasked > 0 && surprising && e.at > s.firstFault {
-		s.suspected = append(s.suspected, Outage{From: lastSign, To: e.at, Unasked: unasked, Suspected: true})
-	}
+	s.list(e.at)
 	if e.at < s.firstFault {
 		s.learn(e)
 	}
@@ -216,7 +197,7 @@ func (s *service) waited(e edge) bool {
 }
 
 // list notes that clients have been asking in vain until a moment, and reports whether that is an outage.
-func (s *service) list(to, unasked time.Duration) bool {
+func (s *service) list(to time.Duration) bool {
 	isDown := s.asking && (s.stopped || s.missed >= manyMissed)
 	if !isDown || to <= s.firstFault || to-s.since < s.shortestOutage() {
 		return false
@@ -224,7 +205,7 @@ func (s *service) list(to, unasked time.Duration) bool {
 	if n := len(s.outages); n > 0 && s.outages[n-1].From == s.since {
 		s.outages = s.outages[:n-1]
 	}
-	s.outages = append(s.outages, Outage{From: s.since, To: to, Unasked: unasked})
+	s.outages = append(s.outages, outage{s.since, to})
 	return true
 }
 
@@ -232,7 +213,7 @@ func (s *service) list(to, unasked time.Duration) bool {
 func (s *service) reach(until, end time.Duration) {
 	s.giveUp(min(until, end))
 	if until >= end {
-		s.list(end, end-max(s.unserved, s.since))
+		s.list(end)
 		s.known = Forever
 		return
 	}
@@ -240,7 +221,7 @@ func (s *service) reach(until, end time.Duration) {
 		until = s.failed
 	}
 	s.known = until
-	listed := s.list(until, 0)
+	listed := s.list(until)
 	if s.asking && !listed {
 		s.known = s.since
 	}

@@ -1,6 +1,9 @@
 package history
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // recoveryLimit bounds a recovery in which the store answers: what is slow for longer is not the fault's doing alone, and counts as quiet.
 const recoveryLimit = 10 * time.Second
@@ -26,6 +29,11 @@ func (p *Phaser) recovered(until time.Duration) (at time.Duration, sure bool) {
 		return 0, false
 	}
 	b := &backlog{healed: start, calls: map[NodeID]*[steps]answers{}}
+	for _, node := range p.withheld[p.spans[p.next].To] {
+		if p.asked[node] {
+			b.awaited = append(b.awaited, node)
+		}
+	}
 	for _, op := range p.recent {
 		if op.due-start < watched && op.ret >= start {
 			b.add(op)
@@ -44,6 +52,7 @@ type backlog struct {
 	// start, and of those that were due more than a step before the step and not returned at its start.
 	waiting, queued [steps + 1]int
 	calls           map[NodeID]*[steps]answers
+	awaited         []NodeID      // the members whose requests were withheld
 	returned        time.Duration // the last of the operations
 }
 
@@ -111,6 +120,11 @@ func (b *backlog) good(first, end int) bool {
 	due, ok := total(b.due[first:end]), total(b.ok[first:end])
 	if total(b.waiting[:first+1]) > 0 || 10*ok < 9*due {
 		return false
+	}
+	for _, node := range b.awaited {
+		if calls := b.calls[node]; calls == nil || !slices.ContainsFunc(calls[:first], func(a answers) bool { return a.calls > 0 }) {
+			return false
+		}
 	}
 	for _, calls := range b.calls {
 		var sum answers

@@ -95,7 +95,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 					h.Ops[i].Result = history.Result{Outcome: history.Fail}
 				}
 			},
-			figures: map[string]string{"recovery": "5.01 s", "write_gap": "3.01 s"},
+			figures: map[string]string{"recovery": "≤ 5.01 s", "write_gap": "3.01 s"},
 			want:    map[string][]string{"json": {`"first_ok_s": 1.001`, `"resumed_s": 5.011`}},
 		},
 		"no write is sent while the clients wait": {
@@ -152,7 +152,7 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 				},
 				"markdown": {"- majority: lost for 5.00 s"}, "html": {"lost for 5.00 s"},
 			},
-			figures: map[string]string{"unavailable": "≥ 5.01 s", "recovery": "≥ 5.01 s"},
+			figures: map[string]string{"unavailable": "≥ 4.99 s", "recovery": "≥ 4.99 s"},
 			absent:  []string{"did not keep up"},
 		},
 		"the store falls behind long after an outage": {
@@ -160,9 +160,9 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			change: func(h *history.History) { h.Meta.Unsent = []int64{8: 100} },
 			want:   map[string][]string{"text": {"majority lost for 1.00 s, from 1.00 s until 2.00 s", "did not keep up"}},
 		},
-		"a rest is not a silence": {
-			refused: [2]time.Duration{2 * sec, 8 * sec}, figures: map[string]string{"unavailable": "11.0 ms"},
-			change: func(h *history.History) { h.Meta.RestStart, h.Meta.RestEnd = 2*sec, 8*sec },
+		"a rest is no proof of an outage": {
+			figures: map[string]string{"unavailable": "≤ 6.01 s"},
+			change:  func(h *history.History) { h.Ops = slices.Delete(h.Ops, 200, 800) },
 		},
 		"a member exits": {
 			change: func(h *history.History) {

@@ -211,7 +211,7 @@ func trustLine(s *summary.Summary) string {
 		b.WriteString("⚠️ " + escape.Markdown(warning) + ".\n\n")
 	}
 	if reason := s.Untrusted(); reason != "" {
-		b.WriteString("⚠️ The latencies cannot be trusted: " + escape.Markdown(reason) + ".\n\n")
+		b.WriteString("⚠️ The " + s.DelayedFigures() + " cannot be trusted: " + escape.Markdown(reason) + ".\n\n")
 	}
 	return b.String()
 }

@@ -2,7 +2,6 @@ package claims
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -19,12 +18,11 @@ const decisiveSilence = 1500 * time.Millisecond
 func (j *Judged) doubtClients(f Facts) {
 	r, op, phase := f.Recording, j.Op, j.Phase
 	switch {
-	case !j.Metric.PerOp && !j.Metric.Gap:
+	case j.Metric.Name == "unavailable.max" && f.FewClients != "" && heldUpShare(r, latency.All, phase) > 0:
+		j.bias(bounds.Whitewater, 0, f.FewClients) // the kind of request that got no client may have been served
 		return
-	case j.Metric.Name == "unavailable.max":
-		op = latency.All
-	case j.Metric.Gap:
-		op = latency.Writes
+	case !j.Metric.PerOp:
+		return
 	case j.Unit == Ratio:
 		phase = latency.All
 	}
@@ -34,8 +32,6 @@ func (j *Judged) doubtClients(f Facts) {
 	}
 	without := j.Value
 	switch {
-	case j.Metric.Gap: // clients that are stuck don't notice that the store is back, but only until they give up
-		without = max(0, j.Lo-2*float64(r.Latency(latency.All, latency.All, latency.Send).Max()))
 	case j.Unit == Duration:
 		without = min(j.Value, float64(max(j.withoutWaits(r), j.leastBySilence(f))))
 	case j.Metric.Name == "sustained" && j.provenSilence(f) >= decisiveSilence:
@@ -127,36 +123,10 @@ func (j *Judged) leastBySilence(f Facts) time.Duration {
 	return j.provenSilence(f) - time.Duration((1-j.Metric.Quantile)*float64(f.Recording.Span(j.Phase)))
 }
 
-// provenSilence returns for how long the claim's operations would have got no response, however many clients there had been. A fault may have
-// kept clients stuck after the store was back, so the end of that time then doesn't count.
+// provenSilence returns for how long the claim's operations would have got no response, however many clients there had been.
 func (j *Judged) provenSilence(f Facts) time.Duration {
-	r := f.Recording
-	if f.Unavailable == nil || !f.ManyClients || j.Partial() || heldUpShare(r, j.Op, j.Phase) > 0 {
+	if !f.ManyClients || heldUpShare(f.Recording, j.Op, j.Phase) > 0 {
 		return 0
 	}
-	silence, _ := f.Unavailable(j.Phase)
-	if j.coversFault(r) {
-		silence -= r.Latency(latency.All, latency.All, latency.Send).Max()
-	}
-	return silence
-}
-
-// doubtOmission allows for coordinated omission: while a fault stalls the clients of a closed loop, they don't send the requests that would
-// have been slow or failed.
-func (j *Judged) doubtOmission(f Facts) {
-	const stall = time.Second
-	if f.Recording.Open || !j.Metric.PerOp || !j.coversFault(f.Recording) {
-		return
-	}
-	longest := j.histogram(f).Max()
-	why := fmt.Sprintf("a closed loop sends few requests while the store stalls, as it did for %s; use a --rate", ShowDuration(longest))
-	switch {
-	case longest < stall:
-	case j.Unit == Duration:
-		j.doubt(bounds.Scope, bounds.Exactly(float64(longest)), why)
-	case j.Unit == Share && j.Metric.Higher && j.Value < 1:
-		j.doubt(bounds.Scope, bounds.Exactly(0), why)
-	case j.Unit == Share && !j.Metric.Higher && j.Value > 0:
-		j.doubt(bounds.Scope, bounds.Exactly(1), why)
-	}
+	return j.provenOutage(f)
 }

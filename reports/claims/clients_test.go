@@ -27,7 +27,7 @@ func withStall(ofReads bool) claims.Facts {
 	}
 	return claims.Facts{
 		Recording: latency.Measure(h), FewClients: "few clients", Congested: true, ManyClients: true,
-		Unavailable: func(string) (time.Duration, bool) { return 4600 * millisecond, true },
+		Gaps: gapOf(4600 * millisecond),
 	}
 }
 
@@ -50,4 +50,9 @@ func TestAWaitBehindAnotherKindIsNotTheStores(t *testing.T) {
 			}
 		}
 	}
+}
+
+// gapOf returns Facts.Gaps for a store that surely served nothing for that long.
+func gapOf(length time.Duration) func(claims.Claim) []claims.Recovery {
+	return func(claims.Claim) []claims.Recovery { return []claims.Recovery{{FirstOK: length}} }
 }

@@ -14,10 +14,10 @@ import (
 // limit. Otherwise, a slow store could escape its verdict by failing requests.
 func (j *Judged) proveByErrors(f Facts) {
 	r := f.Recording
-	if !j.final || !j.Metric.PerOp || r.Untimed || f.Withheld != "" || r.Stopped(j.Phase) > 0 {
+	if !j.final || !j.Metric.PerOp || r.Untimed || f.Withheld != "" {
 		return
 	}
-	due, rejected := float64(j.due(r)), float64(j.rejected(f))
+	due, rejected := float64(j.due(r))/(1-j.omitted.withheld), float64(j.rejected(f))
 	switch {
 	case j.Metric.Unit == Duration && j.Holds(0) && j.Metric.Name != "stddev":
 		allowed := errorShare

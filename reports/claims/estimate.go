@@ -81,21 +81,38 @@ func (j *Judged) missedThroughout(s sample, statistic func(sample) float64) (bou
 func (j *Judged) observeOutage(f Facts) {
 	const shortest, fewestMissed = time.Second, 20
 	limitsHarm := j.Holds(0) != j.Metric.Higher
-	if !j.straddles() || !j.final || !j.Metric.PerOp || j.Unit == Ratio || !limitsHarm || j.Holds(j.Value) || !f.Recording.Open {
+	if !j.straddles() || !j.final || !j.Metric.PerOp || j.Unit == Ratio || !limitsHarm || j.Holds(j.Value) {
 		return
 	}
-	flow := f.Recording.Flow(j.Op, j.Phase)
-	silence := time.Duration(longestLull(flow, flow.Answered)-longestLull(flow, flow.Due)) * time.Second
+	var silence time.Duration
+	if f.Recording.Open {
+		flow := f.Recording.Flow(j.Op, j.Phase)
+		silence = time.Duration(longestLull(flow, flow.Answered)-longestLull(flow, flow.Due)) * time.Second
+	}
 	why := "no " + j.opName() + " succeeded for at least "
-	if f.Unavailable != nil && !j.Partial() { // this is exact, but it is only known for the whole load
-		if whole, _ := f.Unavailable(j.Phase); whole >= silence {
-			silence, why = whole, "no operation succeeded for "
-		}
+	if whole := j.provenOutage(f); whole >= silence {
+		silence, why = whole, "no operation succeeded for "
 	}
 	if silence >= shortest && f.Recording.Offered*silence.Seconds() >= fewestMissed {
 		j.Why = why + ShowDuration(silence)
 		j.restOn(bounds.Exactly(j.Value))
 	}
+}
+
+// longestLull returns the most seconds in a row in which a count of the flow is 0, or 0 if random arrivals can explain them.
+func longestLull(flow latency.Flow, counts []float64) (longest int) {
+	lull := 0
+	for _, count := range counts {
+		if lull++; count > 0 {
+			lull = 0
+		}
+		longest = max(longest, lull)
+	}
+	expected := flow.Whole().Due / float64(max(1, len(flow.Due)-longest)) * float64(longest)
+	if expected <= maxDeviations*math.Sqrt(expected) {
+		return 0
+	}
+	return longest
 }
 
 // tooShort makes a claim inconclusive whose phase is too short to say how much it varies.

@@ -3,28 +3,10 @@ package claims
 import (
 	"math"
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 )
-
-// span measures the longest gap of some kind. That is only a lower bound if the load ended in the middle of one.
-func (j *Judged) span(f Facts, longest func(string) (time.Duration, bool), nothing string) {
-	if longest == nil {
-		j.unknown("%s", nothing)
-		return
-	}
-	d, ok := longest(j.Phase)
-	if !ok {
-		j.unknown("%s", nothing)
-		return
-	}
-	j.exactly(float64(d))
-	if f.Gaps != nil && slices.ContainsFunc(f.Gaps(j.Metric.Name, j.Phase), func(r Recovery) bool { return r.FirstOK < 0 }) {
-		j.AtLeast, j.Hi, j.spread = true, math.Inf(1), "the load ended before requests succeeded again"
-	}
-}
 
 // checks measures whether any of the claim's checks has failed, as 0 or 1. Such a claim has no sign, and the limit 0.
 func (j *Judged) checks(results []checker.Result) {

@@ -50,7 +50,7 @@ var faultTimings = []faultTiming{{
 	none:       "there was no fault to recover from",
 	never:      "writes did not resume after %s",
 	unfinished: "the load ended before writes had resumed after %s",
-	imprecise:  "%s: the cluster may have been back after %s, but no write was sent then; use a --rate, or a shorter --timeout",
+	imprecise:  "%s: writes only went unserved for %s of that time; use a higher --rate, or a shorter --timeout",
 }, {
 	name: "failover", noun: "failover time", negligible: 500 * time.Millisecond,
 	doc:        "longest time from a fault that took out the leader until a new leader served requests",
@@ -100,7 +100,9 @@ func (t faultTiming) measure(j *Judged, f Facts) {
 	upper, fault := t.statistic(j.Metric, trials, Recovery.upper)
 	j.exactly(upper)
 	j.Lo, j.Why = lower, fault
-	j.AtMost = !t.byClients && lower < upper && !math.IsInf(upper, 1)
+	if !math.IsInf(upper, 1) { // a time from polls is always marked
+		j.AtMost = !t.byClients && lower < upper || IsLoose(time.Duration(lower), time.Duration(upper))
+	}
 	j.spread = fmt.Sprintf(t.imprecise, fault, j.Show(lower))
 	if math.IsInf(upper, 1) {
 		j.Why, j.spread = fmt.Sprintf(t.never, fault), fmt.Sprintf(t.unfinished, fault)

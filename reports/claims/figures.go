@@ -165,12 +165,15 @@ func (c Claim) figure(f Facts) (quantity units.Quantity, measured bool) {
 	if unmeasured || m.Unit == Truth || f.Work != nil && !m.Counted && !m.Timeless {
 		return quantity, false
 	}
-	j := c.measure(c.narrow(f))
+	f = c.narrow(f)
+	j := c.measure(f)
+	j.omitted.withheld = j.withheldShare(f)
+	j.markWithheld(f)
 	quantity = m.Unit.Quantity(j.Value)
 	quantity.AtLeast, quantity.AtMost = j.AtLeast, j.AtMost
 	// A high percentile of a few faults is just their maximum.
 	redundant := c.Expr == "" && m.WholeRun && m.Timeless && m.Quantile > .5 && m.Quantile < 1 && float64(j.N)*(1-m.Quantile) < .999
-	meaningless := j.unsupported || j.AtLeast && m.Unit == Duration && j.Value < float64(LeastBound)
+	meaningless := j.unsupported || j.AtLeast && m.Unit == Duration && !m.Gap && j.Value < float64(LeastBound)
 	return quantity, !redundant && !meaningless && !math.IsNaN(j.Value) && !math.IsInf(j.Value, 0)
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
+	"github.com/whitewater-kv/whitewater/reports/internal/demand"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -54,11 +55,13 @@ type Judged struct {
 	observed    bool          // the value is judged as it was observed, without a confidence interval
 	final       bool          // the load is over
 
-	spread string        // why the interval is as wide as it is, if that isn't chance
-	basis  *bounds.Range // the measured range, if that isn't the interval
-	biases []bias
-	doubts []bounds.Source
-	proofs []bounds.Source
+	spread   string        // why the interval is as wide as it is, if that isn't chance
+	basis    *bounds.Range // the measured range, if that isn't the interval
+	omitted  omission
+	complete bounds.Range // where the value may lie if nothing had been omitted
+	biases   []bias
+	doubts   []bounds.Source
+	proofs   []bounds.Source
 }
 
 // Facts are what claims are judged on.
@@ -72,18 +75,18 @@ type Facts struct {
 	LeaderChanges   int        // negative: leaders were not observed
 	UnseenLeaders   int        // how many more there may have been between two polls
 	LeaderGap       func(phase string) (atMost time.Duration, ok bool)
-	Unavailable     func(phase string) (longest time.Duration, ok bool)
-	WriteGap        func(phase string) (longest time.Duration, ok bool)
 	WatchLag        *latency.Histogram
 	ExpiryLag       *latency.Histogram
 	ElectionTimeout time.Duration
 	Checks          []checker.Result
 	Statuses        []history.Status // with what the members used
 	Work            *work.Counts     // nil = it wasn't counted
-	// Gaps returns the longest few gaps of a metric such as write_gap.max in a phase.
-	Gaps func(metric, phase string) []Recovery
-	// MemberGaps returns the longest few times in a phase in which no operation succeeded on a member, the longest first.
-	MemberGaps func(member history.NodeID, phase string) []Recovery
+	// Gaps returns the gaps that a claim such as one about write_gap.max is about, or nothing if no such request was sent.
+	Gaps func(Claim) []Recovery
+	// Demand says which requests were never sent; nil = all were.
+	Demand *demand.Record
+	// RateLimited says that planned operations above a rate limit were dropped.
+	RateLimited bool
 	// Untrusted says why Whitewater may have added any amount to the latencies.
 	Untrusted string
 	// Late says that the load generator was notably late, by its slips or by a pause for garbage collection of LongestPause.
@@ -121,10 +124,6 @@ type Facts struct {
 	//
 	// Deprecated: Use Crowded.
 	Contention Contention
-	// LeaderPoll is ignored.
-	//
-	// Deprecated: Gaps has the lower bound of a time without a leader.
-	LeaderPoll time.Duration
 
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached
 }
@@ -146,6 +145,13 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	if f.Withheld != "" {
 		j.doubt(bounds.Whitewater, bounds.Unlimited, f.Withheld)
 	}
+	j.omitted = j.omission(f)
+	if j.omitted.withheld > 0 && !j.boundsOmitted(f) {
+		j.doubt(bounds.Scope, bounds.Unlimited, j.omitted.why())
+	}
+	if j.omitted.withheld > 0 { // what is missing would be attributed to chance
+		f.Planned = nil
+	}
 	switch {
 	case f.Recording.Untimed && c.Metric.Name != "checks":
 		j.unknown("the history has no timestamps")
@@ -163,11 +169,11 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 		j.doubtRatio(whole)
 		j.doubtOmission(f)
 		j.doubtScope(whole)
-		j.doubtCheckpoints(f.Recording)
 	}
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
 	j.trimInterval(f.Recording)
+	j.markWithheld(f)
 	if c.To > 0 {
 		j.Longer = 0 // a longer run has no longer window
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/demand"
 	"github.com/whitewater-kv/whitewater/reports/internal/example"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -28,10 +29,12 @@ func judge(t *testing.T, expr string, f claims.Facts) claims.Judged {
 // The three values of each metric, on a run of a minute with a kill at 20 s, and on one of half a minute without.
 func TestJudge(t *testing.T) {
 	faulty := claims.Facts{Recording: latency.Measure(example.Run(example.Options{Seed: 1, Faults: true})), LeaderChanges: 1, ElectionTimeout: time.Second,
-		Recoveries:  []claims.Recovery{{Fault: "kill n1", FirstOK: 2800 * time.Millisecond}, {Fault: "pause n2", FirstOK: 30 * time.Millisecond}},
-		LeaderGap:   func(string) (time.Duration, bool) { return 2800 * time.Millisecond, true },
-		Unavailable: func(string) (time.Duration, bool) { return 2900 * time.Millisecond, true },
-		Checks:      []checker.Result{{Checker: "linearizable", Verdict: checker.Pass}, {Checker: "locks", Verdict: checker.Skipped}}}
+		Recoveries: []claims.Recovery{{Fault: "kill n1", FirstOK: 2800 * time.Millisecond}, {Fault: "pause n2", FirstOK: 30 * time.Millisecond}},
+		LeaderGap:  func(string) (time.Duration, bool) { return 2800 * time.Millisecond, true },
+		Gaps: func(c claims.Claim) []claims.Recovery {
+			return gapOf(map[bool]time.Duration{true: 2900, false: 2800}[c.Metric.Gap] * time.Millisecond)(c)
+		},
+		Checks: []checker.Result{{Checker: "linearizable", Verdict: checker.Pass}, {Checker: "locks", Verdict: checker.Skipped}}}
 	calm := claims.Facts{Recording: latency.Measure(example.Run(example.Options{Seed: 1, Length: 30 * time.Second})), LeaderChanges: 0}
 	short := claims.Facts{Recording: latency.Measure(example.Run(example.Options{Seed: 1, Length: 4 * time.Second})), LeaderChanges: -1}
 	stuck := faulty
@@ -404,10 +407,15 @@ func TestPlannedRate(t *testing.T) {
 }
 
 func TestClosedLoopsHideStalls(t *testing.T) {
-	facts := claims.Facts{Recording: latency.Measure(example.Run(example.Options{Seed: 1, Faults: true, Closed: true, Slow: 50}))}
+	h := example.Run(example.Options{Seed: 1, Faults: true, Closed: true, Slow: 50})
+	facts := claims.Facts{Recording: latency.Measure(h), Demand: demand.New(h)}
+	for i := range h.Ops {
+		facts.Demand.Add(&h.Ops[i])
+	}
+	facts.Demand.Finish()
 	for expr, want := range map[string]claims.Verdict{
 		"reads.availability >= 99%": claims.Inconclusive, "read.p90 < 1s": claims.Inconclusive,
-		"read.p90{quiet} < 1s": claims.Met, "read.p90 < 1m": claims.Met, "read.p90 < 1us": claims.Missed,
+		"read.p90{quiet} < 1s": claims.Met, "read.p50 < 1m": claims.Met, "read.p90 < 1m": claims.Inconclusive, "read.p90 < 1us": claims.Missed,
 	} {
 		if j := judge(t, expr, facts); j.Verdict != want {
 			t.Errorf("%s is %s at %s: %s", expr, j.Verdict, j.ShowValue(), j.Why)

@@ -25,7 +25,7 @@ func (j *Judged) leaderGap(f Facts) {
 	}
 	j.exactly(float64(atMost))
 	if f.Gaps != nil {
-		j.boundLeaderGap(f.Gaps(j.Metric.Name, j.Phase))
+		j.boundLeaderGap(f.Gaps(j.Claim))
 	}
 	if j.Unit == Elections {
 		timeout := float64(f.ElectionTimeout)

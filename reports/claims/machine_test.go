@@ -71,8 +71,7 @@ func TestTheMachineOnlyExcusesItsOwnDelay(t *testing.T) {
 		Recording:  puts(stallingUntil(18 * time.Second)),
 		Recoveries: []claims.Recovery{{Fault: "kill n1", From: 5 * time.Second, FirstOK: 22 * time.Second}},
 		Failovers:  []claims.Recovery{{Fault: "kill n1", From: 10 * time.Second, FirstOK: 4 * time.Second}},
-		WriteGap:   func(string) (time.Duration, bool) { return 8 * time.Second, true },
-		Gaps: func(string, string) []claims.Recovery {
+		Gaps: func(claims.Claim) []claims.Recovery {
 			return []claims.Recovery{{From: 10 * time.Second, FirstOK: 8 * time.Second}, {From: 25 * time.Second, FirstOK: 1500 * millisecond}}
 		},
 	}
@@ -174,9 +173,9 @@ func TestALateGeneratorOnlyExcusesItsOwnDelay(t *testing.T) {
 func TestAnOutageOfTheClaimsOperationsIsAMeasurement(t *testing.T) {
 	stalled := putsTimingOut(time.Minute, stallingUntil(15*time.Second))
 	facts := claims.Facts{
-		Recording:   stalled,
-		OfMember:    func(latency.Window) *latency.Recording { return stalled },
-		Unavailable: func(string) (time.Duration, bool) { return 10 * millisecond, true },
+		Recording: stalled,
+		OfMember:  func(latency.Window) *latency.Recording { return stalled },
+		Gaps:      gapOf(10 * millisecond),
 	}
 	for expr, want := range map[string]claims.Verdict{"write.p95 < 2s": claims.Missed, "mean{n1} < 100ms": claims.Missed, "p50{n1} < 10ms": claims.Met} {
 		if j := judge(t, expr, facts); j.Verdict != want {
@@ -188,8 +187,8 @@ func TestAnOutageOfTheClaimsOperationsIsAMeasurement(t *testing.T) {
 // One stall makes the confidence interval wide, but it has happened.
 func TestAnOutageIsAMeasurement(t *testing.T) {
 	facts := claims.Facts{
-		Recording:   putsTimingOut(time.Minute, stallingUntil(15*time.Second)),
-		Unavailable: func(string) (time.Duration, bool) { return 5 * time.Second, true },
+		Recording: putsTimingOut(time.Minute, stallingUntil(15*time.Second)),
+		Gaps:      gapOf(5 * time.Second),
 	}
 	for expr, want := range map[string]claims.Verdict{"p95 < 2s": claims.Missed, "mean < 100ms": claims.Missed, "p50 < 10ms": claims.Met} {
 		if j := judge(t, expr, facts); j.Verdict != want {

@@ -3,7 +3,6 @@ package claims
 import (
 	"fmt"
 	"maps"
-	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -68,54 +67,19 @@ func (c Claim) narrow(f Facts) Facts {
 	case c.Metric.OfMembers:
 		f.Statuses = slices.DeleteFunc(slices.Clone(f.Statuses), func(s history.Status) bool { return s.Node != c.Member })
 	case f.OfMember == nil:
-		f.Recording, f.Unavailable = latency.Measure(&history.History{}), nil
+		f.Recording = latency.Measure(&history.History{})
 	default:
 		f.Recording, f.Planned = f.OfMember(c.window()), nil
-		f.narrowGaps(c.Member)
 	}
 	return c.narrowToWorkload(f)
 }
 
-// narrowGaps replaces the cluster's times without a successful operation with those of a member.
-func (f *Facts) narrowGaps(member history.NodeID) {
-	if f.MemberGaps == nil || !slices.Contains(f.Members, member) || f.Recording.Count(latency.Filter{Outcomes: latency.Every}) == 0 {
-		f.Unavailable = nil
-		return
-	}
-	f.Gaps = func(_, phase string) []Recovery { return f.MemberGaps(member, phase) }
-	f.Unavailable = func(phase string) (time.Duration, bool) {
-		gaps := f.MemberGaps(member, phase)
-		return time.Duration(gaps[0].lower()), f.Recording.Span(phase) > 0
-	}
-}
-
 // doubtScope keeps a claim from being met by only a part of what it is about. The rest isn't expected to make up for a miss.
-// A member that got no requests may have been available in its gaps.
 func (j *Judged) doubtScope(whole Facts) {
 	measured := j.evidence().Measured
-	switch why := j.missingPart(whole); {
-	case why == "":
-	case j.Metric.Gap:
-		j.doubt(bounds.Scope, bounds.Between(0, j.Value), why)
-	case j.Holds(measured.Lo) || j.Holds(measured.Hi):
+	if why := j.missingPart(whole); why != "" && (j.Holds(measured.Lo) || j.Holds(measured.Hi)) {
 		j.doubt(bounds.Scope, bounds.Unlimited, why)
 	}
-}
-
-// doubtCheckpoints allows for the time in which a storm has stopped the load. The store may have served everything then, or nothing.
-func (j *Judged) doubtCheckpoints(r *latency.Recording) {
-	stopped := r.Stopped(j.Phase)
-	if stopped == 0 {
-		return
-	}
-	where := bounds.Unlimited
-	switch unobserved := float64(stopped) / float64(r.Span(j.Phase)); {
-	case j.Unit == Share:
-		where = bounds.Between(j.Value*(1-unobserved), j.Value*(1-unobserved)+unobserved)
-	case j.Metric.Gap && !j.Metric.WholeRun: // the checkpoints may have joined the gaps around them
-		where = bounds.Between(j.Value, float64(stopped)+j.Value*float64(len(r.Checkpoints)+1))
-	}
-	j.doubt(bounds.Scope, where, fmt.Sprintf("checkpoints stopped the load for %s; remove them from the storm", ShowDuration(stopped)))
 }
 
 // missingPart says which part of the claim's time window, operations, or members wasn't measured, or returns "".
@@ -125,35 +89,14 @@ func (j *Judged) missingPart(whole Facts) string {
 	case r == nil: // the load still runs
 	case j.To > r.Length+slack:
 		return fmt.Sprintf("the load ended after %s, before the end of the time window", ShowDuration(r.Length))
-	case j.Member != "" && !j.Metric.OfMembers && r.LeftShare() > errorShare:
+	case j.Member != "" && j.Metric.PerOp && r.LeftShare() > errorShare:
 		return fmt.Sprintf("%s operations were never sent, and some may have been meant for %s", Thousands(r.LeftCount()), j.Member)
-	case j.Member != "" && (j.Metric.Unit == Share || j.Metric.Gap):
-		flow := j.narrow(whole).Recording.Flow(j.Op, j.Phase) // its load may be held back, or its clients may stay with another leader
-		if seconds := longestLull(flow, flow.Due); seconds > 0 {
-			return fmt.Sprintf("%s got no requests for %d s, so its availability in that time is unknown", j.Member, seconds)
-		}
 	case j.Metric.OfMembers:
 		if node := withoutUsage(j.narrow(whole).Statuses); node != "" {
 			return fmt.Sprintf("it was not measured on %s", node)
 		}
 	}
 	return ""
-}
-
-// longestLull returns the most seconds in a row in which a count of the flow is 0, or 0 if random arrivals can explain them.
-func longestLull(flow latency.Flow, counts []float64) (longest int) {
-	lull := 0
-	for _, count := range counts {
-		if lull++; count > 0 {
-			lull = 0
-		}
-		longest = max(longest, lull)
-	}
-	expected := flow.Whole().Due / float64(max(1, len(flow.Due)-longest)) * float64(longest)
-	if expected <= maxDeviations*math.Sqrt(expected) {
-		return 0
-	}
-	return longest
 }
 
 // withoutUsage returns a member that was up, but never reported any resource usage, or "".

@@ -58,7 +58,7 @@ func (j *Judged) sustained(f Facts) {
 		}
 	case !strings.HasPrefix(j.Sign, ">"):
 		j.unknown("sustained is a lower bound: the claim must be > or >=")
-	case !j.Holds(offered*(1+paceTolerance)) && f.Recording.Stopped(j.Phase) == 0: // otherwise, checkpoints may be the reason
+	case !j.Holds(offered * (1 + paceTolerance)):
 		j.unknown("%s", j.offeredOnly(offered))
 		j.adviseRate(f, flow.Seconds)
 	case !j.Holds(held): // the shortfall has happened, however short the load was

@@ -91,7 +91,7 @@ func (j *Judged) undelayedGap(f Facts) (longest float64) {
 	if f.Gaps == nil {
 		return j.Value
 	}
-	for _, gap := range f.Gaps(j.Metric.Name, j.Phase) {
+	for _, gap := range f.Gaps(j.Claim) {
 		longest = max(longest, undelayedEvent(f, gap.From, gap.lower()))
 	}
 	if j.Unit == Elections {

@@ -205,8 +205,8 @@ func (c *Comparison) question(r *Row, m metric) {
 		})
 	}
 	censored := r.Verdict != "too few runs" && c.censored(m, slower)
-	if censored && !m.isSpeed() { // latencies have a warning of their own
-		c.Warnings = append(c.Warnings, m.name+" is only a lower bound in many runs; leave more time after each fault")
+	if censored && !m.isSpeed() && m.Unit != claims.Number { // latencies have a warning of their own, and time doesn't help a count
+		c.Warnings = append(c.Warnings, m.name+" is only a lower bound in many runs; leave more time after each fault, and add a claim so that no requests are withheld")
 	}
 	if r.doubt != "" || censored {
 		r.Verdict, r.noisy = "undecided", false

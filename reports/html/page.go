@@ -78,7 +78,7 @@ type tick struct {
 }
 
 func newPage(s *summary.Summary, folder string) *page {
-	p := &page{Summary: s, Tone: tone(s.Exit), Omission: s.Omission(), Doubt: s.Untrusted(), Untimed: s.Latency.Untimed, Glossary: glossary, Open: s.Latency.Open, Clock: "clock"}
+	p := &page{Summary: s, Tone: tone(s.Exit), Omission: s.Omission(), Doubt: s.Untrusted(), Untimed: s.Latency.Untimed, Glossary: glossary, Open: s.Latency.Paced().Open, Clock: "clock"}
 	switch {
 	case s.Latency.Untimed:
 		p.Clock = "no clock"

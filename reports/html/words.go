@@ -241,6 +241,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"kind of operation", "Operation", "操作"},
 	{"allowed", "Accepted with --allow:", "通过 --allow 接受："},
 	{"doubt", "The latencies of this run are not reliable:", "本次运行的延迟不可靠："},
+	{"doubt of a closed loop", "The rates and latencies of this run are not reliable:", "本次运行的速率和延迟不可靠："},
 }
 
 // glossary explains the terms of the page.

@@ -118,8 +118,10 @@ func nearestRank(q, count float64) float64 {
 const LeastBeyond = 5
 
 // Supports reports whether there are enough durations for a quantile. One is enough for the maximum.
-func (h *Histogram) Supports(q float64) bool {
-	return q == 1 && h.Count() > 0 || float64(h.Count())*(1-q) >= LeastBeyond-1e-6
+func (h *Histogram) Supports(q float64) bool { return supports(h.Count(), q) }
+
+func supports(count int64, q float64) bool {
+	return q == 1 && count > 0 || float64(count)*(1-q) >= LeastBeyond-1e-6
 }
 
 // exactTo is how far a quantile may rise, had the unanswered operations waited for ever, and still count as exact.

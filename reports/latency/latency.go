@@ -75,16 +75,14 @@ type Slice struct {
 
 // Recording is a run's load, measured. Warm-up, final reads and the nemesis's own probes are not in it.
 type Recording struct {
-	Open   bool          // all of it was an open loop; in a closed one due and send are the same. See Paced
-	Start  time.Duration // of the load, since the run's epoch
-	Length time.Duration
-	Epoch  time.Time // wall clock at the load's start
-	Phases []history.Phase
-	// Checkpoints are the times in which a storm stopped the load, in order. They count neither for the store nor against it.
-	Checkpoints []history.Phase
-	Slices      []Slice // ordered by second, phase, operation and outcome
-	Ended       []Ended // by second of return
-	Untimed     bool    // the history has an order of events and no times: operations are counted, and nothing is measured
+	Open    bool          // all of it was an open loop; in a closed one due and send are the same. See Paced
+	Start   time.Duration // of the load, since the run's epoch
+	Length  time.Duration
+	Epoch   time.Time // wall clock at the load's start
+	Phases  []history.Phase
+	Slices  []Slice // ordered by second, phase, operation and outcome
+	Ended   []Ended // by second of return
+	Untimed bool    // the history has an order of events and no times: operations are counted, and nothing is measured
 	// Sparse says that the load lasted for days and has fewer operations than seconds. It has no series: all is in second 0.
 	Sparse  bool
 	Step    int // seconds that share their latencies: 1, unless the run is both long and large
@@ -93,7 +91,9 @@ type Recording struct {
 	Ops     []string   // the operations seen, in order of frequency
 	Offered float64    // operations due per second of the load
 	Unsent  []int64    // by second: due, and still waiting for their client when the load ended
-	Members []Member   // only of a whole load that has ended
+	// Withheld says for each second about how many operations were due, and were dropped by Whitewater. A meter leaves it empty.
+	Withheld []float64
+	Members  []Member // only of a whole load that has ended
 	// Workloads are those of a whole load that has ended, if it has several.
 	Workloads []Workload
 
@@ -186,9 +186,9 @@ func (r *Recording) Latency(op, phase string, face Face) *Histogram {
 	return total
 }
 
-// Rate is the number of OK answers per second of a phase without its checkpoints, whenever the operations were due.
+// Rate is the number of OK answers per second of a phase, whenever the operations were due.
 func (r *Recording) Rate(op, phase string) float64 {
-	span := (r.Span(phase) - r.Stopped(phase)).Seconds()
+	span := r.Span(phase).Seconds()
 	if span <= 0 {
 		return 0
 	}
@@ -306,14 +306,6 @@ func (r *Recording) LeftShare() float64 {
 // Span is how much of the load belongs to a phase.
 func (r *Recording) Span(phase string) time.Duration {
 	return r.covered(phase, r.Start, r.Start+r.Length)
-}
-
-// Stopped is how much of a phase belongs to checkpoints.
-func (r *Recording) Stopped(phase string) (sum time.Duration) {
-	for _, c := range r.Checkpoints {
-		sum += r.covered(phase, max(c.From, r.Start), min(c.To, r.Start+r.Length))
-	}
-	return sum
 }
 
 // seconds is the length of the series.

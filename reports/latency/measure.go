@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
 // OpName is a kind's name in reports: a Get is a read, a Put is a write.
@@ -54,17 +53,16 @@ type Window struct {
 
 // Meter measures a load while its operations pass, in memory that grows with its seconds and not with its operations.
 type Meter struct {
-	phaser      *history.Phaser
-	checkpoints []history.Phase
-	parts       map[Window]*part
-	all         []*part          // the same
-	members     []history.NodeID // that have a part each
-	workloads   []string         // the same
-	waiting     []timing         // operations whose phases aren't known yet
-	packer      *packer
-	joiner      Joiner
-	start       time.Duration
-	running     bool // the end of the load isn't known
+	phaser    *history.Phaser
+	parts     map[Window]*part
+	all       []*part          // the same
+	members   []history.NodeID // that have a part each
+	workloads []string         // the same
+	waiting   []timing         // operations whose phases aren't known yet
+	packer    *packer
+	joiner    Joiner
+	start     time.Duration
+	running   bool // the end of the load isn't known
 }
 
 // timing is what a measurement needs of an operation.
@@ -116,7 +114,6 @@ func NewRunningMeter(meta history.Meta, windows ...Window) *Meter {
 
 func newMeter(h *history.History, end time.Duration, windows []Window) *Meter {
 	m := &Meter{phaser: history.NewPhaser(h.Faults, h.Meta.LoadStart, end), parts: map[Window]*part{}, packer: new(packer), start: h.Start()}
-	m.checkpoints = checkpointsOf(h.Faults)
 	for _, w := range append([]Window{{}}, windows...) {
 		if m.parts[w] == nil {
 			m.parts[w] = newPart(&h.Meta, m.start, end, w, m.packer)
@@ -130,22 +127,7 @@ func newMeter(h *history.History, end time.Duration, windows []Window) *Meter {
 }
 
 // SetFaults gives a running meter all faults so far. Call it before adding the operations that returned after they changed.
-func (m *Meter) SetFaults(faults []history.Fault) {
-	m.phaser.SetFaults(faults)
-	m.checkpoints = checkpointsOf(faults)
-}
-
-func checkpointsOf(faults []history.Fault) (all []history.Phase) {
-	for _, f := range faults {
-		if faultnames.IsCheckpoint(f.Name) {
-			all = append(all, history.Phase{From: f.Start, To: f.End})
-		}
-	}
-	return all
-}
-
-// Checkpoints returns Recording.Checkpoints.
-func (m *Meter) Checkpoints() []history.Phase { return m.checkpoints }
+func (m *Meter) SetFaults(faults []history.Fault) { m.phaser.SetFaults(faults) }
 
 // Add measures the next piece. The order of its operations only matters within each process.
 func (m *Meter) Add(piece *history.Piece) {
@@ -169,7 +151,7 @@ func (m *Meter) Add(piece *history.Piece) {
 			p.pace(t, op.Process)
 		}
 		m.placeOrKeep(t)
-		for _, node := range refusers(op) {
+		for _, node := range Refusers(op) {
 			t.node, t.outcome, t.class.conflicted, t.earlier = node, history.Fail, false, true
 			m.placeOrKeep(t)
 		}
@@ -201,14 +183,11 @@ func (m *Meter) Phases() (phases []history.Phase, known time.Duration) {
 	return m.phaser.Phases(), m.phaser.Known()
 }
 
-// Outages returns those that are known so far.
-func (m *Meter) Outages() []history.Outage { return m.phaser.Outages() }
-
 // Recording returns one of the meter's windows, after all that was due in it has been added. It ends that measurement.
 func (m *Meter) Recording(w Window) *Recording {
 	p := m.parts[w]
 	if p.done == nil {
-		done := p.recording(p.end, m.phaser.Phases(), m.checkpoints)
+		done := p.recording(p.end, m.phaser.Phases())
 		if w == (Window{}) {
 			for _, node := range m.members {
 				done.Members = append(done.Members, memberOf(node, m.Recording(Window{Member: node})))
@@ -230,9 +209,9 @@ func (m *Meter) Recording(w Window) *Recording {
 // that were added.
 func (m *Meter) SoFar(seconds int) *Recording {
 	end := m.start + time.Duration(seconds)*time.Second
-	r := m.parts[Window{}].recording(end, m.phaser.Phases(), m.checkpoints)
+	r := m.parts[Window{}].recording(end, m.phaser.Phases())
 	if paced := m.parts[Window{}.pacedPart()]; paced != nil {
-		r.paced = paced.recording(end, m.phaser.Phases(), m.checkpoints)
+		r.paced = paced.recording(end, m.phaser.Phases())
 	}
 	return r
 }

@@ -43,9 +43,9 @@ func memberOf(node history.NodeID, r *Recording) Member {
 	return Member{Node: node, Sent: r.Count(Filter{Outcomes: Every}), Quiet: shareOf(Quiet), Faulty: shareOf(Faulty)}
 }
 
-// refusers returns the members that refused a connection before an operation's last attempt. Each counts once, however often it was tried.
+// Refusers returns the members that refused a connection before an operation's last attempt. Each counts once, however often it was tried.
 // A member that answers with a redirect or with "not the leader" works as designed, so that attempt is neither a success nor an error.
-func refusers(op *history.Op) (nodes []history.NodeID) {
+func Refusers(op *history.Op) (nodes []history.NodeID) {
 	if op.Result.Said == nil {
 		return nil
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // recording returns what the part has measured, as a load with this end.
-func (p *part) recording(end time.Duration, phases, checkpoints []history.Phase) *Recording {
-	r := &Recording{Checkpoints: checkpoints, Untimed: p.meta.Untimed, Step: p.step, Slips: p.slips, Queued: p.queued}
+func (p *part) recording(end time.Duration, phases []history.Phase) *Recording {
+	r := &Recording{Untimed: p.meta.Untimed, Step: p.step, Slips: p.slips, Queued: p.queued}
 	if !r.Untimed {
 		r.Open, r.Sparse, r.Phases, r.crossed = p.open, p.sparse, slices.Clone(phases), p.crossed
 		r.Start, r.Length, r.Epoch = p.start, end-p.start, p.meta.Epoch.Add(p.start)
@@ -39,7 +39,7 @@ func (p *part) recording(end time.Duration, phases, checkpoints []history.Phase)
 		r.divideUnsent(p.unsent(share.meta.Unsent), share.mix, known)
 	}
 	slices.SortStableFunc(r.unsent, compareUnsent)
-	if loaded := p.planned(r) - r.Stopped(All); loaded > 0 {
+	if loaded := p.planned(r); loaded > 0 {
 		r.Offered = float64(r.Count(Filter{Outcomes: Every})+r.LeftCount()) / loaded.Seconds()
 	}
 	return r

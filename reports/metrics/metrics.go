@@ -135,6 +135,7 @@ func (e *exposition) run(s *summary.Summary) {
 			}
 		}
 	}
+	e.workloads(s)
 	e.figures(summary.FiguresOf(s))
 	if s.Work != nil {
 		e.work(s.Work)
@@ -152,6 +153,18 @@ func (e *exposition) run(s *summary.Summary) {
 	e.pace(s)
 	e.cluster(s)
 	e.verdicts(s)
+}
+
+func (e *exposition) workloads(s *summary.Summary) {
+	for _, w := range s.Latency.Workloads {
+		e.family("whitewater_workload_ops", "counter", "", "Number of operations in each of several workloads.")
+		for _, op := range w.Ops {
+			for _, outcome := range latency.Every {
+				n := w.Count(latency.Filter{Op: op, Outcomes: []history.Outcome{outcome}})
+				e.sample("whitewater_workload_ops_total", float64(n), "workload", w.Name, "op", op, "outcome", summary.OutcomeWord(outcome))
+			}
+		}
+	}
 }
 
 func (e *exposition) figures(f summary.Figures) {
@@ -183,7 +196,7 @@ func (e *exposition) pace(s *summary.Summary) {
 		e.sample("whitewater_throughput", s.Throughput())
 	}
 	e.family("whitewater_offered_rate", "gauge", "", "The planned rate: operations due per second.")
-	e.sample("whitewater_offered_rate", s.Latency.Offered)
+	e.sample("whitewater_offered_rate", s.Latency.Paced().Offered)
 	e.family("whitewater_unsent_ops", "gauge", "", "Planned operations that were never sent, because earlier ones were still waiting for a response.")
 	e.sample("whitewater_unsent_ops", float64(s.Latency.LeftCount()))
 	slipFamily(e, s.Latency.Slips)

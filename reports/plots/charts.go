@@ -54,6 +54,9 @@ func Offered(r *latency.Recording) []float64 {
 	for i, n := range r.Unsent {
 		due[i] += float64(n)
 	}
+	for i, n := range r.Withheld {
+		due[i] += n
+	}
 	return due
 }
 

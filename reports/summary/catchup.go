@@ -29,7 +29,7 @@ func ShowBounds(atLeast, atMost time.Duration) string {
 	switch {
 	case atMost == Never:
 		return "≥ " + claims.ShowDuration(atLeast)
-	case atMost-atLeast >= max(100*time.Millisecond, atMost/20):
+	case claims.IsLoose(atLeast, atMost):
 		return "≤ " + claims.ShowDuration(atMost)
 	}
 	return claims.ShowDuration(atMost)

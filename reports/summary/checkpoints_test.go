@@ -27,7 +27,7 @@ func TestACheckpointCountsForNobody(t *testing.T) {
 	for expr, want := range map[string]claims.Verdict{
 		"availability >= 75%":      claims.Met,
 		"availability >= 85%":      claims.Inconclusive,
-		"unavailable.max < 5ms":    claims.Missed,
+		"unavailable.max < 5ms":    claims.Inconclusive,
 		"unavailable.max < 1s":     claims.Inconclusive,
 		"write_gap.max < 5s":       claims.Met,
 		"sustained >= 50/s":        claims.Inconclusive,
@@ -43,8 +43,13 @@ func TestACheckpointCountsForNobody(t *testing.T) {
 		t.Errorf("%s is %s: %s", c.Expr, c.Verdict, c.Why)
 	}
 	s := summary.Summarise(h, nil, summary.Options{})
-	if gap := summary.FiguresOf(s).Metrics["unavailable.max"]; gap > .011 || math.Abs(s.Throughput()-100) > .1 || math.Abs(s.Latency.Offered-100) > .1 {
-		t.Errorf("a gap of %g s, and %g of %g operations per second", gap, s.Throughput(), s.Latency.Offered)
+	for name, want := range map[string]string{"unavailable.max": "≤ 4.01 s", "all.rate": "≥ 80/s", "all.error_rate": "≥ 0 %"} {
+		if got, _ := s.Document().Measure(name); got.String() != want {
+			t.Errorf("%s is %s, want %s", name, got, want)
+		}
+	}
+	if math.Abs(s.PlannedRate-100) > .1 {
+		t.Errorf("the planned rate is %g", s.PlannedRate)
 	}
 }
 

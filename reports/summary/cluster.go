@@ -49,7 +49,6 @@ type Member struct {
 	Crashes   []history.LogLine
 	Exits     []history.Exit
 	Notes     []string
-	Unasked   time.Duration // the longest part of the load in which it got no request
 }
 
 // watchLeaders lists the leaders that the polls have seen: those that a majority names, that answer and name themselves, and that aren't

@@ -32,8 +32,8 @@ func TestAConflictIsNoSuccessfulWrite(t *testing.T) {
 			h.Faults = []history.Fault{{Name: "kill", Nodes: h.Meta.Nodes[:2], TookEffect: true, Start: 2 * time.Second, Active: 2 * time.Second, End: 10 * time.Second}}
 			wantVerdict(t, h, "writes.rate{3s..9s} >= 5/s", claims.Inconclusive)
 			wantVerdict(t, h, "writes.rate >= 200/s", claims.Missed)
-			wantVerdict(t, h, "write_gap.max < 7s", claims.Missed)
-			s := wantVerdict(t, h, "recovery.max < 7s", claims.Inconclusive) // no write was refused, either
+			wantVerdict(t, h, "write_gap.max < 7s", claims.Inconclusive) // no write was refused
+			s := wantVerdict(t, h, "recovery.max < 7s", claims.Inconclusive)
 			if all, writes := s.figures["all.rate"].Value, s.figures["writes.rate"].Value; all != 300 || writes != 100 {
 				t.Errorf("the stored rates are %v for all operations and %v for writes", all, writes)
 			}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
-	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -73,34 +72,4 @@ func (s *Summary) errorLine(e *errorCount) ErrorLine {
 	line := e.ErrorLine
 	line.Nodes, line.From, line.Until = sortedNodes(e.Nodes), s.Since(e.span.From).Seconds(), s.Since(e.span.To).Seconds()
 	return line
-}
-
-// segmentTally counts operations and their errors by when they were due, in the segments that the beginnings and ends of faults form.
-type segmentTally struct {
-	ends         []time.Duration // of the segments, in order
-	sent, errors []int64
-}
-
-func newSegmentTally(faults []*history.Fault) segmentTally {
-	ends := []time.Duration{history.Forever}
-	for _, f := range faults {
-		ends = append(ends, f.Start, Fault{Fault: *f}.Over())
-	}
-	slices.Sort(ends)
-	return segmentTally{ends, make([]int64, len(ends)), make([]int64, len(ends))}
-}
-
-func (t *segmentTally) add(op *history.Op) {
-	at, _ := slices.BinarySearch(t.ends, op.Due+1) // a segment includes its beginning, but not its end
-	t.sent[at]++
-	if op.Result.Outcome != history.OK {
-		t.errors[at]++
-	}
-}
-
-// between returns the counts from the end of one segment to that of another.
-func (t *segmentTally) between(from, to time.Duration) (sent, errors int64) {
-	first, _ := slices.BinarySearch(t.ends, from)
-	last, _ := slices.BinarySearch(t.ends, to)
-	return claims.Sum(t.sent[first+1 : last+1]), claims.Sum(t.errors[first+1 : last+1])
 }

@@ -16,10 +16,10 @@ import (
 type Fault struct {
 	history.Fault
 	FirstOK time.Duration // longest time from a moment of its injection until a write that was sent later was acknowledged
-	Back    time.Duration // from its start until the rate was back at 90 % of what it was; 0: it never fell
+	Back    time.Duration // from its start until the rate was back at 90 % of what it was, before the next fault; 0: it never fell
 	// Resumed is how long clients waited until writes went on for good: FirstOK, or longer if outages followed before the next fault.
 	Resumed time.Duration
-	// AtLeast is how long the cluster is known to have needed for that. It is less than Resumed if no write was sent for a while.
+	// AtLeast is how long the cluster is known to have needed for that. It only has the time in which writes went unserved.
 	AtLeast time.Duration
 	// Unverified says that the fault is from another tool's history, which doesn't show whether it took effect.
 	Unverified bool
@@ -30,8 +30,7 @@ type Fault struct {
 	LeaderGap, LeaderGapAtLeast time.Duration
 	// CatchUp has an entry for each target whose statuses show its progress.
 	CatchUp []CatchUp
-	// Sent counts the operations that were due from its start until it was over, and Errors those of them that didn't succeed.
-	Sent, Errors int64
+	Impact
 	// Lane is its row in charts, from 0: the first one whose faults were over when it began.
 	Lane int
 
@@ -73,7 +72,7 @@ func (f Fault) Weight() time.Duration {
 		return history.Forever - 1
 	}
 	slowest := slowestOf(f.CatchUp)
-	return max(f.Resumed, f.LeaderGap, f.LeaderGapAtLeast, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast)
+	return max(f.Resumed, f.LeaderGap, f.LeaderGapAtLeast, f.Failover, f.FailoverAtLeast, slowest.Took, slowest.AtLeast, f.p90)
 }
 
 // Moment writes a moment in a table: to three digits, and to the second in a run of hours.
@@ -140,16 +139,17 @@ func beside(h *history.History) (all []string) {
 	return all
 }
 
-func (t *faultTally) list(end time.Duration, imported bool) []Fault {
+func (t *faultTally) list(of *Tally, imported bool) []Fault {
+	end := of.end
 	out := make([]Fault, 0, len(t.faults))
 	var lanes []time.Duration // when each is free again
 	for i, f := range t.faults {
 		r := t.resumption(i, end)
 		fault := Fault{
-			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.Span, Back: t.comebacks[i].back(f.Start, t.outages),
+			Fault: *f, FirstOK: Never, Resumed: Never, AtLeast: r.atLeast, episode: r.Span, Back: t.comebacks[i].back(f.Start, t.gaps(Span{f.Start, min(end, t.next(i))})),
 			Unverified: imported,
 		}
-		fault.Sent, fault.Errors = t.outcomes.between(fault.Begin(), fault.Over())
+		fault.Impact = t.impactOf(i, of)
 		fault.TookEffect = f.TookEffect && !imported
 		if first, acknowledged := t.firstOK(f, end); acknowledged {
 			fault.FirstOK = first.Length()
@@ -165,25 +165,4 @@ func (t *faultTally) list(end time.Duration, imported bool) []Fault {
 		out = append(out, fault)
 	}
 	return out
-}
-
-// throughputStory says in a sentence what the throughput did: what the chart shows, for those who cannot see it.
-func throughputStory(s *Summary, worst Span) string {
-	if s.Latency.Untimed {
-		return "the history has no timestamps"
-	}
-	if !s.Timed() || s.Throughput() == 0 {
-		return "no operation succeeded"
-	}
-	text := PerSecond(s.Throughput()) + " over the whole load"
-	if worst.Length() < leastSilence {
-		return text + ", with no gap of half a second or more"
-	}
-	text += fmt.Sprintf(", with no successful operation for %s starting at %s", claims.ShowDuration(worst.Length()), s.Moment(worst.From))
-	for _, f := range slices.Backward(s.Faults) {
-		if f.Start <= worst.From+500*time.Millisecond && f.End > worst.From-2*time.Second {
-			return text + fmt.Sprintf(", after %s at %s", s.Describe(f.Fault), s.Moment(f.Begin()))
-		}
-	}
-	return text
 }

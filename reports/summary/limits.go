@@ -130,7 +130,7 @@ func (s *Summary) Backlog() string {
 		return ""
 	}
 	throughput := r.Rate(latency.All, latency.All)
-	planned, handled, unsent := PerSecond(r.Offered), PerSecond(throughput), claims.Thousands(r.LeftCount())
+	planned, handled, unsent := PerSecond(s.PlannedRate), PerSecond(throughput), claims.Thousands(r.LeftCount())
 	switch {
 	case r.LeftCount() == 0:
 		return fmt.Sprintf("the store did not keep up: its throughput was %s of the planned %s", handled, planned)

@@ -186,17 +186,3 @@ func (s *Summary) fromUntil(span Span) string {
 }
 
 func (s *Summary) loadEnd() time.Duration { return s.Latency.Start + s.Latency.Length }
-
-// A time without answers is notable if it is this long, and if this many operations were planned for it on average.
-const (
-	leastSilence = 500 * time.Millisecond
-	leastMissed  = 20
-)
-
-// notable returns a time without answers, or the zero Span if it is short or the load may have planned nothing for it.
-func (s *Summary) notable(gap Span) Span {
-	if !s.Timed() || gap.Length() < leastSilence || s.Latency.Open && s.Latency.Offered*gap.Length().Seconds() < leastMissed {
-		return Span{}
-	}
-	return gap
-}

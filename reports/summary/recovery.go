@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/reports/internal/demand"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -20,11 +21,14 @@ type faultTally struct {
 	hasWrites   bool
 	loadStart   time.Duration
 	comebacks   []comeback
-	outages     []history.Outage
-	unasked     map[time.Duration]time.Duration // by the ends of the outages
-	firstWrites map[uint64]time.Duration        // when the first write of each term was acknowledged
-	absences    []Span                          // the leaderAbsence of each fault
+	firstWrites map[uint64]time.Duration // when the first write of each term was acknowledged
+	absences    []Span                   // the leaderAbsence of each fault
 	outcomes    segmentTally
+
+	// These are known after finish.
+	gaps          func(within Span) []demand.Gap // between the successes that served returns
+	outages       []demand.Gap
+	longestOutage time.Duration
 }
 
 // Answers are counted in tenths of a second from the beginning of a fault until usualComeback after its end, and for mostTenths at most.
@@ -107,10 +111,7 @@ var errEnough = errors.New("the rest of the history isn't needed")
 // finish finds when the rate was back. Only now is it known what the rate has to reach. Where that took longer than usual, it reads the
 // history again.
 func (t *faultTally) finish(ctx context.Context, of *Tally) error {
-	t.outages, t.unasked = of.meter.Outages(), map[time.Duration]time.Duration{}
-	for _, o := range t.outages {
-		t.unasked[o.To] = max(t.unasked[o.To], o.Unasked)
-	}
+	t.findOutages(of.demand)
 	r := of.recording
 	quiet := r.Seconds(latency.Quiet, true)
 	var slow []*comeback
@@ -118,7 +119,8 @@ func (t *faultTally) finish(ctx context.Context, of *Tally) error {
 		c := &t.comebacks[i]
 		c.before = rateBefore(r, quiet, t.faults[i])
 		c.lead = max(c.lead, int((t.lastRelapse(i)-c.begin)/tenth))
-		if all := int((of.end - c.begin) / tenth); c.before > 0 && !c.search(min(c.tenths, all)) && c.tenths < all {
+		all := int((min(of.end, t.next(i)) - c.begin) / tenth) // after that, the rate says nothing about this fault
+		if c.before > 0 && !c.search(min(c.tenths, all)) && c.tenths < all {
 			*c = comeback{begin: c.begin, lead: c.lead, tenths: all, before: c.before}
 			slow = append(slow, c)
 		}
@@ -262,7 +264,7 @@ func (c *comeback) search(until int) bool {
 
 // back is the time from a fault's start until the rate was back for good; 0 if it never fell. A window can have enough answers although
 // it begins in an outage, so the rate is back no earlier than the end of that outage.
-func (c *comeback) back(start time.Duration, outages []history.Outage) time.Duration {
+func (c *comeback) back(start time.Duration, gaps []demand.Gap) time.Duration {
 	switch {
 	case !c.found:
 		return Never
@@ -271,9 +273,9 @@ func (c *comeback) back(start time.Duration, outages []history.Outage) time.Dura
 	}
 	at := c.begin + time.Duration(c.low)*tenth
 	windowEnd := at + time.Second
-	for _, o := range outages {
+	for _, o := range gaps {
 		// An outage that outlasts the window only affects writes, and hasn't kept the rate down.
-		if o.From <= at && at < o.To && o.To <= windowEnd {
+		if o.Length() >= shortestOutage && o.From <= at && at < o.To && o.To <= windowEnd {
 			at = o.To
 		}
 	}

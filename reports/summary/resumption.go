@@ -1,9 +1,13 @@
 package summary
 
 import (
+	"cmp"
+	"slices"
+	"sort"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/reports/internal/demand"
 )
 
 // resumption says how writes came back after a fault.
@@ -13,41 +17,71 @@ type resumption struct {
 	never   bool          // the load ended first
 }
 
-// shortestOutage is the part of an outage that must lie before the next fault, which is to blame for it otherwise.
+// shortestOutage is how long a gap must be to count as an outage. That much of it must lie before the next fault, which is to blame otherwise.
 const shortestOutage = time.Second
 
-// outagesOf returns the outages between a fault and the next one.
-func (t *faultTally) outagesOf(i int) (own []history.Outage) {
-	start, next := t.injection(t.faults[i])[0], history.Forever
-	if i+1 < len(t.faults) {
-		next = t.faults[i+1].Start
-	}
-	for _, o := range t.outages {
-		if !o.Suspected && o.To > start && o.From <= next-shortestOutage {
-			own = append(own, o)
+// outagesOf returns the outages between a fault and the next one: the gaps that may have had one, and the parts of them that surely did.
+func (t *faultTally) outagesOf(i int) (possible []demand.Gap, proven []Span) {
+	start, next := t.injection(t.faults[i])[0], t.next(i)
+	first := sort.Search(len(t.outages), func(i int) bool { return t.outages[i].From >= start-t.longestOutage })
+	for _, gap := range t.outages[first:] {
+		if gap.From >= next {
+			break
+		}
+		if gap.To <= start || gap.Trouble.From > next-shortestOutage {
+			continue
+		}
+		possible = append(possible, gap)
+		if gap.Proven.Length() >= shortestOutage && gap.Proven.To > start && gap.Proven.From <= next-shortestOutage {
+			proven = append(proven, Span(gap.Proven))
 		}
 	}
-	return own
+	return possible, proven
+}
+
+// next returns when the fault after the one at index i began; history.Forever if there is none.
+func (t *faultTally) next(i int) time.Duration {
+	if i+1 < len(t.faults) {
+		return t.faults[i+1].Start
+	}
+	return history.Forever
+}
+
+// findOutages notes the gaps that are long enough for an outage, and in which some request went unserved.
+func (t *faultTally) findOutages(record *demand.Record) {
+	t.gaps = func(within Span) []demand.Gap { return record.Gaps("", demand.Span(within)) }
+	if t.hasWrites {
+		t.gaps = func(within Span) []demand.Gap { return record.WriteGaps(demand.Span(within)) }
+	}
+	t.outages = t.gaps(Span(record.Load()))
+	if t.hasWrites { // a closed loop sends no writes while its clients are stuck in reads
+		for _, gap := range record.Gaps("", record.Load()) {
+			gap.Proven = demand.Span{}
+			t.outages = append(t.outages, gap)
+		}
+	}
+	t.outages = slices.DeleteFunc(t.outages, func(gap demand.Gap) bool { return !gap.Troubled || gap.Length() < shortestOutage })
+	slices.SortStableFunc(t.outages, func(a, b demand.Gap) int { return cmp.Compare(a.From, b.From) })
+	for _, gap := range t.outages {
+		t.longestOutage = max(t.longestOutage, gap.Length())
+	}
 }
 
 // resumption returns the longer of the wait for a fault's first write, and its longest episode. The load ended at end.
 func (t *faultTally) resumption(i int, end time.Duration) resumption {
 	first, acknowledged := t.firstOK(t.faults[i], end)
-	r := resumption{Span: first, atLeast: max(0, first.Length()-t.unasked[first.To]), never: !acknowledged}
-	var seen, certain []Span
-	for _, o := range t.outagesOf(i) {
-		seen = append(seen, Span{o.From, o.To})
-		if asked := (Span{o.From, o.To - t.unasked[o.To]}); asked.Length() >= shortestOutage {
-			certain = append(certain, asked)
-		}
-		r.never = r.never || o.To >= end && first.To < end
+	unserved, _ := demand.Longest(t.gaps(first))
+	r := resumption{Span: first, atLeast: unserved.Length(), never: !acknowledged}
+	possible, proven := t.outagesOf(i)
+	var seen []Span
+	for _, gap := range possible {
+		seen = append(seen, Span(gap.Span))
+		r.never = r.never || gap.Unfinished && first.To < end
 	}
 	for _, e := range t.episodes(seen, t.faults[i]) {
-		if e.Length() > r.Length() {
-			r.Span = e
-		}
+		r.Span = longer(r.Span, e)
 	}
-	for _, e := range t.episodes(certain, t.faults[i]) {
+	for _, e := range t.episodes(proven, t.faults[i]) {
 		r.atLeast = max(r.atLeast, e.Length())
 	}
 	return r
@@ -76,7 +110,8 @@ func (t *faultTally) episodes(outages []Span, f *history.Fault) (all []Span) {
 func (t *faultTally) lastRelapse(i int) (end time.Duration) {
 	f := t.faults[i]
 	steps, calm := t.injection(f), f.End
-	for _, o := range t.outagesOf(i) {
+	_, proven := t.outagesOf(i)
+	for _, o := range proven {
 		if o.From-calm >= history.ForGood {
 			break
 		}

@@ -6,10 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
 // Say returns the request and the answer of an operation as text, without client, time, revision, and member.
@@ -65,14 +63,6 @@ func hex(found string) string {
 		return found
 	}
 	return found[:i] + fmt.Sprintf("%x", uint64(n)) + end
-}
-
-// ShowRecovery writes a time of recovery, or that it was not reached.
-func ShowRecovery(d time.Duration) string {
-	if d < 0 {
-		return "never"
-	}
-	return claims.ShowDuration(d)
 }
 
 // wordy is how long an answer may be before the pairs that a counterexample does not speak of are left out of it.

@@ -32,7 +32,7 @@ func TestAGapThatOutlastsTheLoadIsALowerBound(t *testing.T) {
 			}
 		}
 		for expr, want := range map[string]claims.Verdict{
-			"unavailable.max < 800ms": test.want, "write_gap.max < 800ms": test.want, "write_gap.max < 1ms": claims.Missed,
+			"unavailable.max < 800ms": test.want, "write_gap.max < 800ms": test.want, "write_gap.max < 900us": claims.Missed,
 		} {
 			if c := summary.Summarise(h, nil, summary.Options{Claims: claim(t, expr)}).Claims[0]; c.Verdict != want {
 				t.Errorf("%s: %s is %s at %s, want %s: %s", name, expr, c.Verdict, c.ShowValue(), want, c.Why)

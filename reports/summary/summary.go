@@ -70,6 +70,8 @@ type Summary struct {
 	WriteGap    Span           // the longest time without an acknowledged write; zero = not measured
 	LeaderPoll  time.Duration  // the usual time between two status polls of a member
 	Unavailable Span           // the longest time without a successful operation
+	PlannedRate float64        // of an open loop, on average
+	Withheld    float64        // the share of the load that Whitewater dropped, for its probes or for checkpoints
 	Outcomes    []Outcome
 	Errors      []ErrorLine // the most common first
 	Yield       Yield
@@ -109,7 +111,7 @@ type Summary struct {
 	cut         string   // see CutOff
 	sent        sentTally
 	reelections int  // how many of LeadersSeen succeeded themselves
-	silence     Span // the longest time without an answer; zero = it was short, or the load was too thin to show one
+	silence     Span // the longest time without an answer in which requests went unserved; zero = there was no long one
 	outages     []outage
 	expiry      []string // remarks on how leases expired
 	findings    Findings // what Exit is made of
@@ -245,7 +247,7 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.sent.watches = loadWatches(h)
 	s.Yield, s.expiry = t.yield, t.expiry.finish(t.end)
 	s.Lanes = lanes(h)
-	s.Faults, s.Beside = t.faults.list(t.end, h.Meta.HasTrait(traits.Imported)), beside(h)
+	s.Faults, s.Beside = t.faults.list(t, h.Meta.HasTrait(traits.Imported)), beside(h)
 	s.measureMembers(h, t.faults, t.service)
 	s.Storm = stormSteps(h)
 	s.LeadersSeen, s.reelections = leadersSeen(h)
@@ -255,13 +257,9 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 		s.Points = t.points.points()
 	}
 	s.Cluster = members(h)
-	for i, m := range s.Cluster {
-		s.Cluster[i].Unasked = t.members[m.Node].asked.longest.Length()
-	}
-	s.delays = s.machineDelays(h.Statuses, t.writes.sent > 0)
+	s.measureDemand(t, opts.Planned)
+	s.delays = s.machineDelays(h.Statuses, s.WriteGap.Length() > 0)
 	s.Trust = s.trust()
-	s.Unavailable, s.silence = t.silences.longest, s.notable(t.silences.longest)
-	s.Story = throughputStory(s, s.Unavailable)
 	s.Counterexamples = counterexamples(results)
 	s.Known, s.Accepted, s.Excused = knownBugs(results), accepted, excused(results)
 	s.judgeClaims(t, opts)

@@ -7,7 +7,9 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/history/moments"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/internal/demand"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -26,19 +28,20 @@ type Tally struct {
 	retries    retryTally
 	points     pointTally
 	sent       sentTally
-	silences   silences
+	demand     *demand.Record
+	answers    moments.Sorter // of the load, if it has faults
 	faults     *faultTally
 	service    *serviceTally
 	lag        *lagTally // nil = the load has no watches, and no claim asks for it
-	writes     silences  // between acknowledged writes
-	members    map[history.NodeID]*memberSilences
 	requests   known.Requests
 	joiner     latency.Joiner
 	yield      Yield
 	unfamiliar unfamiliarTally
 	expiry     *expiryTally // nil = the load leaves no leases to expire
 
-	recording *latency.Recording // after Finish
+	// These are known after Finish.
+	recording *latency.Recording
+	withheld  float64 // the share of the load that Whitewater dropped
 }
 
 // NewTally returns a tally for a history, and for the claims that it will be judged by.
@@ -49,16 +52,12 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	t.errors = errorTally{}
 	t.service = newServiceTally(ofScenario(h))
 	t.expiry = newExpiryTally(&h.Meta)
+	t.demand = demand.New(h)
 	if !h.Meta.Untimed {
-		t.silences = silences{at: h.Start(), pauses: pausesOf(&h.Meta, t.meter.Checkpoints())}
-		t.end = max(h.Start(), h.End())
+		t.end = t.demand.Load().To
 	}
 	if loadWatches(h) > 0 || slices.ContainsFunc(stated, aboutWatchLag) {
 		t.lag = newLagTally(recentRevisions)
-	}
-	t.writes, t.members = t.silences, map[history.NodeID]*memberSilences{}
-	for _, node := range h.Meta.Nodes {
-		t.members[node] = &memberSilences{t.silences, t.silences}
 	}
 	return t
 }
@@ -86,12 +85,13 @@ func (t *Tally) Add(p *history.Piece) {
 		t.lastReturn = max(t.lastReturn, op.Return)
 		t.requests.Add(op)
 		t.sent.add(op)
+		t.demand.Add(op)
 		t.service.add(op)
 		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
 			t.outcomes.add(op)
 			t.errors.add(op)
 		}
-		if op.Stage == history.Warmup && t.answered(op) {
+		if op.Stage == history.Warmup {
 			t.addAnswer(op)
 		}
 		if op.Stage != history.Load {
@@ -109,40 +109,16 @@ func (t *Tally) Add(p *history.Piece) {
 		t.faults.add(op)
 		t.addAnswer(op)
 	}
-	answers := t.silences.answers.Before(p.Until)
-	t.faults.addAnswers(answers)
-	phases, until := t.meter.Phases()
-	t.silences.add(answers, phases, until)
-	for _, s := range t.partialSilences() {
-		s.add(s.answers.Before(p.Until), phases, until)
-	}
+	t.faults.addAnswers(t.answers.Before(p.Until))
 	if t.lag != nil {
 		t.lag.add(p)
 	}
 }
 
 func (t *Tally) addAnswer(op *history.Op) {
-	answered := t.answered(op)
-	t.silences.addOp(op, answered)
-	if op.IsWrite() {
-		t.writes.addOp(op, answered)
+	if len(t.faults.faults) > 0 && t.answered(op) {
+		t.answers.Add(op.Return)
 	}
-	if member := t.members[op.Answerer()]; member != nil {
-		member.served.addOp(op, answered)
-		member.asked.answers.Add(min(op.Call, t.end))
-	}
-}
-
-// memberSilences has the times between a member's answers, and those between the requests that it got.
-type memberSilences struct{ served, asked silences }
-
-// partialSilences returns those of the writes and of the members.
-func (t *Tally) partialSilences() []*silences {
-	all := []*silences{&t.writes}
-	for _, member := range t.members {
-		all = append(all, &member.served, &member.asked)
-	}
-	return all
 }
 
 // answered reports whether an operation succeeded during the load. A store that is behind still answers those of the warm-up then.
@@ -155,9 +131,8 @@ func (t *Tally) answered(op *history.Op) bool {
 // Finish completes the tally. It reads the history again if the rate took long to come back after a fault, or if a watch was far behind.
 func (t *Tally) Finish(ctx context.Context) error {
 	t.recording = t.meter.Recording(latency.Window{})
-	for _, s := range append(t.partialSilences(), &t.silences) {
-		s.add([]time.Duration{t.end}, t.recording.Phases, history.Forever)
-	}
+	t.demand.Finish()
+	t.countWithheld()
 	if err := t.faults.finish(ctx, t); err != nil || t.lag == nil {
 		return err
 	}

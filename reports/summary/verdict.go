@@ -142,19 +142,26 @@ type LatencySet struct {
 
 // FaultLine is a fault; null where something was not reached.
 type FaultLine struct {
-	Kind       string           `json:"kind"`
-	Target     string           `json:"target"`
-	Nodes      []history.NodeID `json:"nodes"`
-	Start      float64          `json:"start"`  // when its injection began
-	Active     float64          `json:"active"` // when it took effect
-	End        float64          `json:"end"`
-	TookEffect bool             `json:"took_effect"`
-	Leader     bool             `json:"leader,omitempty"`     // it hit the leader
-	ErrorRate  *float64         `json:"error_rate,omitempty"` // see Fault.Sent; missing if no operation was due
-	Shape      string           `json:"shape,omitempty"`
-	HeldBack   bool             `json:"held_back,omitempty"` // its nodes got no load
-	FirstOK    *float64         `json:"first_ok_s"`
-	Recovered  *float64         `json:"recovered_s"`
+	Kind        string           `json:"kind"`
+	Target      string           `json:"target"`
+	Nodes       []history.NodeID `json:"nodes"`
+	Start       float64          `json:"start"`  // when its injection began
+	Active      float64          `json:"active"` // when it took effect
+	End         float64          `json:"end"`
+	TookEffect  bool             `json:"took_effect"`
+	Leader      bool             `json:"leader,omitempty"`     // it hit the leader
+	ErrorRate   *float64         `json:"error_rate,omitempty"` // see Impact; missing if no operation was due
+	P90         *float64         `json:"p90_s,omitempty"`
+	Slowest     *float64         `json:"max_s,omitempty"`
+	WorstMember history.NodeID   `json:"worst_member,omitempty"`
+	Unavailable *float64         `json:"worst_member_unavailable_s,omitempty"`
+	// LowerBounds and UpperBounds name those of the fields from error_rate on that are only bounds.
+	LowerBounds []string `json:"lower_bounds,omitempty"`
+	UpperBounds []string `json:"upper_bounds,omitempty"`
+	Shape       string   `json:"shape,omitempty"`
+	HeldBack    bool     `json:"held_back,omitempty"` // its nodes got no load
+	FirstOK     *float64 `json:"first_ok_s"`
+	Recovered   *float64 `json:"recovered_s"`
 	// Resumed is how long clients waited until writes went on for good. If the cluster may have been back earlier, or the load ended
 	// first, ResumedAtLeast is how long it is known to have needed.
 	Resumed        *float64 `json:"resumed_s"`
@@ -278,7 +285,8 @@ func (s *Summary) Document() Document {
 			Active: s.Since(verdict.FaultBegin(f.Fault)).Seconds(), End: s.Since(f.End).Seconds(), TookEffect: f.TookEffect,
 			FirstOK: reached(f.FirstOK), Recovered: reached(f.Back), Shape: f.Shape, HeldBack: f.HeldBack, Resumed: reached(f.Resumed), Unverified: f.Unverified,
 		}
-		line.Leader, line.ErrorRate = slices.Contains(f.Nodes, f.LeaderBefore), number(float64(f.Errors)/float64(f.Sent), 1)
+		line.Leader = slices.Contains(f.Nodes, f.LeaderBefore)
+		line.fillImpact(f.Impact)
 		line.LeaderGap, line.LeaderGapAtLeast = max(f.LeaderGap, f.LeaderGapAtLeast).Seconds(), f.LeaderGapAtLeast.Seconds()
 		line.LeaderGapUnfinished = f.LeaderGap == Never
 		if f.AtLeast != f.Resumed {

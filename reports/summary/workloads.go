@@ -103,7 +103,7 @@ func (s *Summary) workloadFacts(opts Options) (all []claims.Workload) {
 		m := s.Meta.Only(s.Meta.FindWorkload(name))
 		facts := claims.Workload{Name: name, FewClients: s.fewClientsOf(m), Congested: s.congestedFor(m), ManyClients: hasManyClients(m)}
 		if opts.PlannedFor != nil {
-			facts.Planned = s.unlessHeldBack(opts.PlannedFor(name))
+			facts.Planned = opts.PlannedFor(name)
 		}
 		all = append(all, facts)
 	}

@@ -51,7 +51,7 @@ func (b *builder) ran() []string {
 	case !b.Timed():
 		parts = []string{length(r.Length), operations, b.faultCount()}
 	case r.Open:
-		parts[1] = "planned rate " + summary.PerSecond(r.Offered)
+		parts[1] = "planned rate " + summary.PerSecond(b.PlannedRate)
 	case r.Paced().Open:
 		parts[1] = "open and closed loops"
 	}

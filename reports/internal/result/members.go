@@ -2,8 +2,6 @@ package result
 
 import (
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
@@ -20,10 +18,7 @@ func (b *builder) members() table.Table {
 	t := table.Table{Title: "Members", Columns: slices.Concat(table.Keys("member"), table.Words("release"), measured)}
 	for _, m := range b.Cluster {
 		figures := b.figures("", "{member="+string(m.Node)+"}", measured)
-		gap, known := b.document.Measure(figures[unavailable].Figure)
-		if known && m.Unasked >= time.Second { // it may have been available meanwhile
-			figures[unavailable].Text = "≤ " + strings.TrimPrefix(gap.String(), "≥ ")
-		}
+		gap, _ := b.document.Measure(figures[unavailable].Figure)
 		if hasFigure(figures) {
 			t.Rows = append(t.Rows, append([]table.Cell{{Text: summary.Clip(string(m.Node), 40), Weight: gap.Value}, {Text: b.release(m.Node)}}, figures...))
 		}

@@ -16,6 +16,9 @@ func (b *builder) latencyColumns() []table.Column {
 	if b.full {
 		return slices.Concat(table.Numbers("p50", "p90", "p99"), table.Extras("p99.9", "p99.99"), table.Numbers("max", "mean"))
 	}
+	if b.Withheld > 0 { // the marks of bounds need the room, and any withheld request could have been the slowest
+		return append(table.Numbers("p50", "p90", "p99"), table.Extras("max", "mean")...)
+	}
 	return append(table.Numbers("p50", "p90", "p99", "max"), table.Extras("mean")...)
 }
 
@@ -51,7 +54,11 @@ func (b *builder) operations() table.Table {
 		t.Rows = append(t.Rows, slices.Concat(table.Cells("from sending", b.phaseLabel(phase), "", ""), b.sent(latency.All, phase)))
 	}
 	t = b.withWorkloads(t).WithoutEmptyColumns()
-	t.Explain("≥", "some got no response")
+	if b.Withheld > 0 || b.Latency.LeftCount() > 0 {
+		t.Explain("≥", "some weren't sent or got no response")
+	} else {
+		t.Explain("≥", "some got no response")
+	}
 	t.Explain(table.Missing, "too few samples")
 	if rarer := len(b.Latency.Ops) - len(ops); rarer > 0 {
 		t.Notes = append(t.Notes, Plural(rarer, "rarer kind")+" left out")

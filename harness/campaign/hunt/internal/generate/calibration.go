@@ -69,7 +69,7 @@ func (g *calibration) Observe(r *Run) {
 	if r.Summary != nil {
 		l.readLater(r.Summary.Faults, logs)
 		l.follow(r)
-		l.adjustCapacity(r.Scenario.Load.MaxRate, r.Summary.Throughput(), r.Summary.Meta.RateLowered)
+		l.adjustCapacity(r.Scenario.Load.MaxRate, r.Summary.Throughput()/(1-r.Summary.Withheld), r.Summary.Meta.RateLowered)
 	}
 }
 
