@@ -127,6 +127,17 @@ func (l *Load) SharingRate() []string { return without(l.Workloads, l.OwnRates) 
 // SharingClients returns the workloads that have no clients of their own.
 func (l *Load) SharingClients() []string { return without(l.Workloads, l.OwnClients) }
 
+// ClientsOf returns with how many clients a workload starts on a cluster of this size, and how many it may have.
+func (l *Load) ClientsOf(workload string, nodes int) (clients, most int) {
+	count, own := l.OwnClients[workload]
+	parts := 1
+	if !own {
+		count, parts = l.Clients, len(l.SharingClients())
+	}
+	clients = max(count.For(nodes)/parts, 1)
+	return clients, max(clients, count.Most/parts)
+}
+
 // TotalRate returns the planned rate of all workloads together, before any stage.
 func (l *Load) TotalRate() (total units.Rate) {
 	if len(l.OwnRates) == 0 || len(l.SharingRate()) > 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -60,8 +61,25 @@ func (f *Search) Next() (campaign.Job, bool) {
 	if len(f.knee.Steps) > 0 {
 		s.Load.Rate = units.Rate(f.knee.next())
 	}
-	s.Claims = append(slices.Clip(s.Claims), heldClaim(float64(s.Load.TotalRate())))
+	s.Claims = append(slices.Clip(s.Claims), heldClaims(s.Load)...)
 	return campaign.Job{Scenario: s}, true
+}
+
+// heldClaims are added to each run: a rate that is not held is not met, whatever else is claimed. The run decides them by the backlog. If
+// workloads have their own rates, each gets a claim, because a large one would hide the backlog of a small one.
+func heldClaims(load scenarios.Load) (all []scenarios.Claim) {
+	add := func(selector string, rate float64) {
+		all = append(all, scenarios.Claim{Expr: fmt.Sprintf("all.rate%s >= %.6g/s", selector, rate*figures.HeldShare), HeldRate: true})
+	}
+	if len(load.OwnRates) == 0 {
+		add("", float64(load.Rate))
+		return all
+	}
+	rates := plans.PacedRates(load)
+	for _, name := range slices.Sorted(maps.Keys(rates)) {
+		add("{workload="+name+"}", rates[name])
+	}
+	return all
 }
 
 // Record implements campaign.Strategy.

@@ -8,11 +8,9 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // Bounds of the search: it ends when the highest rate that is met and the lowest that is not are this close, and never
@@ -114,11 +112,6 @@ func (k *knee) scope() string {
 		return ""
 	}
 	return fmt.Sprintf("these rates are those of %s; the other workloads kept their own\n", strings.Join(k.Raised, " and "))
-}
-
-// heldClaim is added to each run: a rate that is not held is not met, whatever else is claimed. The run decides it by the backlog.
-func heldClaim(rate float64) scenarios.Claim {
-	return scenarios.Claim{Expr: fmt.Sprintf("all.rate >= %.6g/s", rate*figures.HeldShare), HeldRate: true}
 }
 
 // limited says why the lowest rate that wasn't met says nothing about the store, or returns "".

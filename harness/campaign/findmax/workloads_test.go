@@ -28,9 +28,14 @@ func TestItRaisesTheWorkloadWithoutAFixedRate(t *testing.T) {
 		}
 		search.knee.Steps, search.knee.Met = []step{{Rate: 500, Met: true}}, 500
 		job, _ := search.Next()
-		load, held := job.Scenario.Load, job.Scenario.Claims[0]
-		if load.Rate != 1000 || !maps.Equal(load.OwnRates, test.kept) || held != heldClaim(1050) || !slices.Equal(search.knee.Raised, []string{"reads"}) {
-			t.Errorf("%v: it raises %v to %v beside %v, and claims %s", test.own, search.knee.Raised, load.Rate, load.OwnRates, held.Expr)
+		load := job.Scenario.Load
+		if load.Rate != 1000 || !maps.Equal(load.OwnRates, test.kept) || !slices.Equal(search.knee.Raised, []string{"reads"}) {
+			t.Errorf("%v: it raises %v to %v beside %v", test.own, search.knee.Raised, load.Rate, load.OwnRates)
+		}
+		// Each open loop must hold its own rate.
+		want := []scenarios.Claim{{Expr: "all.rate{workload=puts} >= 48.5/s", HeldRate: true}, {Expr: "all.rate{workload=reads} >= 970/s", HeldRate: true}}
+		if !slices.Equal(job.Scenario.Claims, want) {
+			t.Errorf("%v: it claims %v", test.own, job.Scenario.Claims)
 		}
 	}
 }

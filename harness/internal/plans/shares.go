@@ -41,6 +41,18 @@ func pacedLoads(l scenarios.Load) ([]Load, error) {
 
 func sharesRate(l Load) bool { return !l.OwnRate && !l.Workload.Closed }
 
+// PacedRates returns the rate of each open loop, before any stage.
+func PacedRates(l scenarios.Load) map[string]float64 {
+	rates := map[string]float64{}
+	loads, _ := pacedLoads(l) // Resolve reports the error
+	for _, load := range loads {
+		if load.Rate > 0 {
+			rates[load.Workload.Name] = load.Rate
+		}
+	}
+	return rates
+}
+
 // SharingRate returns the workloads whose rate is set by a load's Rate and Stages.
 func SharingRate(l scenarios.Load) (names []string) {
 	loads, _ := pacedLoads(l) // Resolve reports the error
@@ -52,15 +64,9 @@ func SharingRate(l scenarios.Load) (names []string) {
 	return names
 }
 
-// clientsOf returns with how many clients a workload starts, and how many the scenario allows it.
+// clientsOf is Load.ClientsOf, unless those are too many.
 func clientsOf(s *scenarios.Scenario, workload string) (clients, most int, err error) {
-	count, own := s.Load.OwnClients[workload]
-	parts := 1
-	if !own {
-		count, parts = s.Load.Clients, len(s.Load.SharingClients())
-	}
-	clients = max(count.For(s.Target.Nodes)/parts, 1)
-	most = max(clients, count.Most/parts)
+	clients, most = s.Load.ClientsOf(workload, s.Target.Nodes)
 	if most > workloads.MaxWorkers {
 		return 0, 0, fmt.Errorf("too many clients: %d; at most %d", most, workloads.MaxWorkers)
 	}
