@@ -127,8 +127,17 @@ func clientPerWorkload(s *scenarios.Scenario, _ string) string {
 }
 
 func clientPerLock(s *scenarios.Scenario, _ string) string {
-	tooMany := s.Load.Locks > s.Load.Clients.For(s.Target.Nodes)
-	return when(tooMany, "a client uses one lock, so it needs at least --clients %d", s.Load.Locks)
+	for _, name := range s.Load.Workloads {
+		w, err := workloads.Find(name)
+		if clients, _ := s.Load.ClientsOf(name, s.Target.Nodes); err != nil || !w.Takes("load.locks") || clients >= s.Load.Locks {
+			continue
+		}
+		if len(s.Load.Workloads) > 1 {
+			return fmt.Sprintf("a client uses one lock, so it needs at least --clients %s=%d", name, s.Load.Locks)
+		}
+		return fmt.Sprintf("a client uses one lock, so it needs at least --clients %d", s.Load.Locks)
+	}
+	return ""
 }
 
 func returnedKeys(s *scenarios.Scenario, _ string) string {
