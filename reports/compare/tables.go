@@ -94,18 +94,18 @@ const mostRows = 36
 // are too many, it keeps the worst.
 func stack(t figures.Table, runs []*summary.Summary, tables []table.Table) table.Table {
 	var title string
-	var columns, extras []table.Column
+	var columns []table.Column
 	for _, own := range tables {
 		title = cmp.Or(title, own.Title)
+		next := 0 // a column that the earlier tables lack follows its neighbor
 		for _, c := range own.Columns {
-			if c.Extra {
-				extras = distinct.Append(extras, c)
-			} else {
-				columns = distinct.Append(columns, c)
+			if !slices.Contains(columns, c) {
+				columns = slices.Insert(columns, next, c)
 			}
+			next = slices.Index(columns, c) + 1
 		}
 	}
-	out := table.Table{Title: title, Columns: slices.Concat(table.Keys(t.Axes...), table.Keys("seed"), columns, extras)}
+	out := table.Table{Title: title, Columns: slices.Concat(table.Keys(t.Axes...), table.Keys("seed"), columns)}
 	for _, g := range t.Groups {
 		for _, cell := range g.Cells {
 			seed := ""
@@ -113,7 +113,7 @@ func stack(t figures.Table, runs []*summary.Summary, tables []table.Table) table
 				seed = fmt.Sprint(runs[cell].Meta.Seed)
 			}
 			for _, cells := range tables[cell].Rows {
-				row := append(table.Cells(append(g.Values(t.Axes), seed)...), make([]table.Cell, len(columns)+len(extras))...)
+				row := append(table.Cells(append(g.Values(t.Axes), seed)...), make([]table.Cell, len(columns))...)
 				for i, c := range tables[cell].Columns {
 					row[slices.Index(out.Columns, c)] = cells[i]
 				}
