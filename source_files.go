@@ -164,7 +164,7 @@ import "embed"
 //go:embed reports/html/*[^t].go reports/html/asset.go reports/html/assets
 //go:embed reports/html/chinese/*.txt reports/html/chinese/*[^t].go
 //go:embed reports/internal/bounds/*[^t].go
-//go:embed reports/internal/demand/*[^t].go
+//go:embed reports/internal/demand/*[^t].go reports/internal/demand/request.go
 //go:embed reports/internal/junit/junit.go
 //go:embed reports/internal/pick/*[^t].go
 //go:embed reports/internal/result/*[^t].go reports/internal/result/chart.go reports/internal/result/result.go

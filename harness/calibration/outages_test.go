@@ -268,7 +268,7 @@ func (c outageCase) wrongRecoveries(t *testing.T, sum *reports.Summary) (wrong [
 			low, high = *got.Resumed, *got.Resumed
 		}
 		if got.AtLeast != nil {
-			low, marked = *got.AtLeast, marked || got.Resumed != nil
+			low, marked = *got.AtLeast, marked || got.Resumed != nil && claims.IsLoose(seconds(*got.AtLeast), seconds(*got.Resumed))
 		}
 		if want < low-room || want > high+room {
 			wrong = append(wrong, fmt.Sprintf("fault %d: the recovery is %.3f to %.3f s, and the truth is %.3f s", i, low, high, want))
@@ -317,9 +317,12 @@ func (c outageCase) wrongSilence(t *testing.T, sum *reports.Summary, served []re
 			last, longest = r.to, max(longest, r.to-last)
 		}
 	}
-	want := claims.ShowDuration(max(longest, sum.Latency.Length-last))
+	longest = max(longest, sum.Latency.Length-last)
+	want := claims.ShowDuration(longest)
 	got, _ := sum.Document().Measure("unavailable")
-	if !strings.HasSuffix(got.String(), want) || !strings.Contains(briefResult(t, sum), "unavailable "+got.String()) {
+	// If the load ended in an outage, the figure only has the part of it up to the last request.
+	matches := strings.HasSuffix(got.String(), want) || got.AtLeast && seconds(got.Value) <= longest && seconds(got.Value) >= longest-c.timeout-c.slack()
+	if !matches || !strings.Contains(briefResult(t, sum), "unavailable "+got.String()) {
 		return []string{"the result doesn't say that the store was unavailable for " + want}
 	}
 	return nil

@@ -18,8 +18,8 @@ const decisiveSilence = 1500 * time.Millisecond
 func (j *Judged) doubtClients(f Facts) {
 	r, op, phase := f.Recording, j.Op, j.Phase
 	switch {
-	case j.Metric.Name == "unavailable.max" && f.FewClients != "" && heldUpShare(r, latency.All, phase) > 0:
-		j.bias(bounds.Whitewater, 0, f.FewClients) // the kind of request that got no client may have been served
+	case j.Metric.Name == "unavailable.max" && f.FewClients != "":
+		j.bias(bounds.Whitewater, j.longestGapOfBothKinds(f), f.FewClients)
 		return
 	case !j.Metric.PerOp:
 		return
@@ -43,6 +43,16 @@ func (j *Judged) doubtClients(f Facts) {
 		j.doubt(bounds.Whitewater, j.shareWithEnoughClients(r), f.FewClients)
 	}
 	j.bias(bounds.Whitewater, without, f.FewClients)
+}
+
+// longestGapOfBothKinds leaves out the gaps in which one kind of request may have had all clients, because the other kind may have been served.
+func (j *Judged) longestGapOfBothKinds(f Facts) (longest float64) {
+	for _, gap := range f.Gaps(j.Claim) {
+		if !gap.OneKind {
+			longest = max(longest, gap.lower())
+		}
+	}
+	return longest
 }
 
 // ownWaitsShare returns the share of some operations whose waits for a client may be Whitewater's doing. Such a wait is only the store's if the

@@ -27,7 +27,9 @@ func withStall(ofReads bool) claims.Facts {
 	}
 	return claims.Facts{
 		Recording: latency.Measure(h), FewClients: "few clients", Congested: true, ManyClients: true,
-		Gaps: gapOf(4600 * millisecond),
+		Gaps: func(claims.Claim) []claims.Recovery {
+			return []claims.Recovery{{FirstOK: 4600 * millisecond, OneKind: !ofReads}}
+		},
 	}
 }
 

@@ -17,6 +17,7 @@ type Recovery struct {
 	// Uncertain says that the store is only known to have needed AtLeast: nothing asked it for a while, or the load ended first.
 	Uncertain bool
 	AtLeast   time.Duration
+	OneKind   bool // of a gap: only reads or only writes were sent in it, although the load has both
 }
 
 func (r Recovery) lower() float64 {

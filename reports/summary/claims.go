@@ -88,7 +88,7 @@ func (s *Summary) gapsOf(c claims.Claim, record *demand.Record) (all []claims.Re
 		gaps = record.Gaps(c.Member, phase...)
 	}
 	for _, gap := range gaps {
-		r := claims.Recovery{From: gap.Proven.From, FirstOK: gap.Length(), Uncertain: true, AtLeast: gap.Proven.Length()}
+		r := claims.Recovery{From: gap.Proven.From, FirstOK: gap.Length(), Uncertain: true, AtLeast: gap.Proven.Length(), OneKind: gap.OneKind}
 		if gap.Unfinished {
 			r.FirstOK = Never
 		}

@@ -63,6 +63,12 @@ func (t *Tally) countWithheld() {
 		return
 	}
 	r.Offered /= 1 - t.withheld
+	for _, w := range r.Workloads {
+		w.Offered /= 1 - t.withheld
+	}
+	if paced := r.Paced(); paced != r {
+		paced.Offered /= 1 - t.withheld
+	}
 	for second := range r.Ended {
 		from := r.Start + time.Duration(second)*time.Second
 		span := demand.Span{From: from, To: min(from+time.Second, r.Start+r.Length)}

@@ -70,8 +70,10 @@ func (t *faultTally) findOutages(record *demand.Record) {
 // resumption returns the longer of the wait for a fault's first write, and its longest episode. The load ended at end.
 func (t *faultTally) resumption(i int, end time.Duration) resumption {
 	first, acknowledged := t.firstOK(t.faults[i], end)
-	unserved, _ := demand.Longest(t.gaps(first))
-	r := resumption{Span: first, atLeast: unserved.Length(), never: !acknowledged}
+	r := resumption{Span: first, never: !acknowledged}
+	for _, gap := range t.gaps(first) { // there are several if earlier writes were acknowledged meanwhile
+		r.atLeast += gap.Proven.Length()
+	}
 	possible, proven := t.outagesOf(i)
 	var seen []Span
 	for _, gap := range possible {
@@ -110,8 +112,8 @@ func (t *faultTally) episodes(outages []Span, f *history.Fault) (all []Span) {
 func (t *faultTally) lastRelapse(i int) (end time.Duration) {
 	f := t.faults[i]
 	steps, calm := t.injection(f), f.End
-	_, proven := t.outagesOf(i)
-	for _, o := range proven {
+	possible, _ := t.outagesOf(i)
+	for _, o := range possible {
 		if o.From-calm >= history.ForGood {
 			break
 		}

@@ -22,6 +22,7 @@ type Record struct {
 	lanes      map[history.NodeID]*lane // that have got a request
 	series     map[seriesKey]*series
 	routes     map[routeKey]*route
+	usual      map[kindKey]*usual
 	successes  successes // that lie after the latest call
 	redirected bool      // some clients were served by another member than their own
 }
@@ -39,7 +40,7 @@ type seriesKey struct {
 func New(h *history.History) *Record {
 	return &Record{
 		meta: &h.Meta, faults: h.Faults, load: Span{h.Start(), max(h.Start(), h.End())},
-		lanes: map[history.NodeID]*lane{}, series: map[seriesKey]*series{}, routes: map[routeKey]*route{},
+		lanes: map[history.NodeID]*lane{}, series: map[seriesKey]*series{}, routes: map[routeKey]*route{}, usual: map[kindKey]*usual{},
 	}
 }
 
@@ -50,14 +51,15 @@ func (r *Record) Add(op *history.Op) {
 	}
 	r.reach(op.Call)
 	to := r.routeOf(op)
-	req := to.classify(op)
+	req := to.usual.classify(op)
+	req.readOnly = !to.write
 	if op.Stage == history.Warmup && (r.meta.LoadStart == 0 || op.Return <= r.load.From) {
 		return
 	}
-	to.lane.see(op.Due)
+	to.lane.see(op)
 	for _, node := range latency.Refusers(op) {
 		member := r.seriesOf(seriesKey{member: node})
-		member.call(member.clientsOf(nil), request{Span: Span{op.Call, op.Call}, failed: true})
+		member.call(member.clientsOf(nil), request{Span: Span{op.Call, op.Call}, readOnly: req.readOnly, failed: true})
 	}
 	waitsByDesign := op.Request.Kind == history.Lock || op.Request.Kind == history.Campaign
 	if !waitsByDesign || op.Result.Outcome == history.Fail {

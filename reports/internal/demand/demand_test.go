@@ -112,8 +112,8 @@ func TestRequestsAreWithheldUntilTheNextOne(t *testing.T) {
 	rising := func(_ string, from, to time.Duration) float64 {
 		return to.Seconds()*to.Seconds() - from.Seconds()*from.Seconds()
 	}
-	got := fmt.Sprint(r.Withheld("", whole, nil), r.Withheld("n1", whole, nil), r.Withheld("n2", whole, nil), r.Withheld("n2", whole, rising))
-	if want := "0.2 0 0.4 0.32"; got != want {
+	got := fmt.Sprintf("%.2f %.2f %.2f %.2f", r.Withheld("", whole, nil), r.Withheld("n1", whole, nil), r.Withheld("n2", whole, nil), r.Withheld("n2", whole, rising))
+	if want := "0.20 0.00 0.40 0.32"; got != want {
 		t.Errorf("the shares are %s, want %s", got, want)
 	}
 }
@@ -130,6 +130,59 @@ func TestOnlyAClosedLoopStalls(t *testing.T) {
 		r := l.record()
 		if got := r.Stalls("write", "", "", []demand.Span{r.Load()}); got != want {
 			t.Errorf("open: %t; the stalls are %+v, want %+v", open, got, want)
+		}
+	}
+}
+
+func TestABusierMemberLosesMoreRequests(t *testing.T) {
+	l := newLoad(true)
+	l.steady("n1", 0, 9.95, history.OK)
+	for range 3 {
+		l.steady("n2", 0, 4.95, history.OK)
+	}
+	l.Faults = []history.Fault{{Nodes: []history.NodeID{"n2"}, HeldBack: true, Start: seconds(5)}}
+	r := l.record()
+	if got := r.Withheld("", []demand.Span{r.Load()}, nil); got != 3.0/8 {
+		t.Errorf("the share is %g", got)
+	}
+}
+
+func TestAStallCountsWhoeverEndsIt(t *testing.T) {
+	l := newLoad(false)
+	l.steady("n1", 0, 2, history.OK)
+	l.send("n1", history.Put, 2, 5, history.OK)
+	l.Ops[len(l.Ops)-1].Result.By = "n2"
+	r := l.record()
+	if got := r.Stalls("write", "", "", []demand.Span{r.Load()}); got.Share != .5 {
+		t.Errorf("the stalls are %+v", got)
+	}
+}
+
+// The store hangs for 50 of every 100 ms.
+func TestBriefStallsAddUp(t *testing.T) {
+	l := newLoad(false)
+	for ms := 0; ms < 10000; ms++ {
+		if ms%100 < 50 {
+			l.send("n1", history.Put, float64(ms)/1000, .001, history.OK)
+		} else if ms%100 == 50 {
+			l.send("n1", history.Put, float64(ms)/1000, .05, history.OK)
+		}
+	}
+	r := l.record()
+	if got, want := r.Stalls("write", "", "", []demand.Span{r.Load()}), (demand.Stalls{Share: .5, Longest: seconds(.05)}); got != want {
+		t.Errorf("the stalls are %+v, want %+v", got, want)
+	}
+}
+
+func TestAGapKnowsWhichKindsWereSent(t *testing.T) {
+	for _, second := range []history.Kind{history.Get, history.Put} {
+		l := newLoad(true)
+		l.send("n1", history.Get, 1, .001, history.OK)
+		l.send("n1", history.Put, 2, 7, history.OK)
+		l.send("n2", second, 3, 6, history.OK)
+		r := l.record()
+		if _, longest := demand.Longest(r.Gaps("", r.Load())); longest.OneKind != (second == history.Put) {
+			t.Errorf("with a put and a %s, the gap is %+v", second, longest)
 		}
 	}
 }

@@ -15,19 +15,20 @@ type Gap struct {
 	Troubled bool
 	Trouble  Span
 	Failed   bool // a request failed in it
+	OneKind  bool // only reads or only writes were open in it, although the load has both
 	// Unfinished says that the store still wasn't serving when the load ended, so the gap's real length is unknown.
 	Unfinished bool
 
 	shorter time.Duration // the longest of the gaps that ended in the same second, and weren't kept
 }
 
-// Longest returns the bounds of the longest outage among some gaps, and the gap that gives the upper one.
+// Longest returns the longest of some gaps, and the longest proven part of any.
 func Longest(gaps []Gap) (proven Span, longest Gap) {
 	for _, g := range gaps {
 		if g.Proven.Length() > proven.Length() {
 			proven = g.Proven
 		}
-		if !longest.Unfinished && (g.Unfinished || g.Length() > longest.Length()) {
+		if g.Length() > longest.Length() {
 			longest = g
 		}
 	}
@@ -40,11 +41,21 @@ func (g *Gap) stalls() bool { return g.Troubled && g.Length() >= leastWait }
 // series has the gaps between the successes of some requests. It keeps those that stall, and the longest of each second.
 type series struct {
 	gaps    []Gap
+	brief   []briefStalls // in order
 	clients []*clients
 
 	last        time.Duration // the latest success
 	troubled    Span          // see Gap.Trouble; it ends before last if the current gap has none
 	failedUntil time.Duration
+	slowUntil   time.Duration
+	// When the last of the reads and of the writes returned; 0 = there were none.
+	readUntil, writeUntil time.Duration
+}
+
+// briefStalls sums up the gaps of one second that had a slow request, but were too short to be kept.
+type briefStalls struct {
+	Span           // from the first to the last
+	total, longest time.Duration
 }
 
 // clientsOf returns the series' clients in a lane. With nil, the series doesn't tell lanes apart.
@@ -58,6 +69,14 @@ func (s *series) clientsOf(l *lane) *clients {
 
 func (s *series) call(of *clients, req request) {
 	of.call(req)
+	if req.readOnly {
+		s.readUntil = max(s.readUntil, req.To)
+	} else {
+		s.writeUntil = max(s.writeUntil, req.To)
+	}
+	if req.slow {
+		s.slowUntil = max(s.slowUntil, req.To)
+	}
 	if !req.failed && !req.waited {
 		return
 	}
@@ -83,6 +102,9 @@ func (s *series) finish(end time.Duration) {
 func (s *series) endGap(at time.Duration, unfinished bool) {
 	gap := Gap{Span: Span{s.last, at}, Troubled: s.troubled.To > s.last, Failed: s.failedUntil > s.last, Unfinished: unfinished}
 	s.last = at
+	if s.slowUntil > gap.From && gap.Length() >= leastSlow && !gap.stalls() {
+		s.addBrief(gap.Span)
+	}
 	if n := len(s.gaps) - 1; n >= 0 && s.gaps[n].To/time.Second == at/time.Second && !gap.stalls() {
 		switch rival := &s.gaps[n]; {
 		case gap.Length() <= rival.Length():
@@ -92,11 +114,21 @@ func (s *series) endGap(at time.Duration, unfinished bool) {
 			gap.shorter, s.gaps = rival.Length(), s.gaps[:n]
 		}
 	}
+	idle := min(s.readUntil, s.writeUntil)
+	gap.OneKind = idle > 0 && idle <= gap.From
 	gap.Proven = provenIn(gap.Span, s.clients)
 	if gap.Troubled {
 		gap.Trouble = s.troubled.within(gap.Span)
 	}
 	s.gaps = append(s.gaps, gap)
+}
+
+func (s *series) addBrief(gap Span) {
+	if n := len(s.brief); n == 0 || s.brief[n-1].To/time.Second != gap.To/time.Second {
+		s.brief = append(s.brief, briefStalls{Span: gap})
+	}
+	b := &s.brief[len(s.brief)-1]
+	b.To, b.total, b.longest = gap.To, b.total+gap.Length(), max(b.longest, gap.Length())
 }
 
 // within returns the parts of the gaps that lie in some spans. A gap that wasn't kept may lie in them if its second does, so such a second

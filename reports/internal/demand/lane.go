@@ -11,6 +11,7 @@ import (
 
 // lane is the share of the load that goes to one member first.
 type lane struct {
+	requests int64
 	reads    clients // of anything but writes; a member that leaves them waiting accepts no writes either
 	down     []Span  // when a fault kept the member from serving
 	withheld []Span  // when Whitewater dropped its requests
@@ -35,9 +36,12 @@ func newLane(faults []history.Fault, node history.NodeID, load Span) *lane {
 	return l
 }
 
-// see takes the time at which a request was due. Requests are withheld for a while after a fault, too, so only the next one shows that this
-// is over.
-func (l *lane) see(due time.Duration) {
+// see counts a request. Requests are withheld for a while after a fault, too, so only the next one shows that this is over.
+func (l *lane) see(op *history.Op) {
+	due := op.Due
+	if op.Stage == history.Load {
+		l.requests++
+	}
 	for ; l.resumed < len(l.withheld) && l.withheld[l.resumed].To <= due; l.resumed++ {
 		l.withheld[l.resumed].To = due
 	}

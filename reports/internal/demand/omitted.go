@@ -26,19 +26,25 @@ func (r *Record) Withheld(member history.NodeID, within []Span, plan Plan) float
 		}
 		return requests
 	}
-	var own, all float64
+	// A lane's share of the load follows from what it was sent at other times. A slow member got less than that in a closed loop.
+	var own, evenly, byRate, rates float64
 	for _, node := range slices.Sorted(maps.Keys(r.lanes)) {
-		dropped := sum(intersection(r.lanes[node].withheld, within))
+		l := r.lanes[node]
+		dropped := sum(intersection(l.withheld, within))
 		if node == member {
 			own = dropped
 		}
-		all += dropped
+		asked := sum([]Span{r.load}) - sum(intersection(l.withheld, []Span{r.load}))
+		rate := float64(l.requests) / max(asked, 1e-9)
+		evenly += dropped / float64(len(r.lanes))
+		byRate += dropped * rate
+		rates += rate
 	}
-	if all == 0 {
+	if evenly == 0 {
 		return 0
 	}
 	if member == "" || r.redirected { // any lane's requests may have been meant for the member
-		own = max(own, all/float64(len(r.lanes)))
+		own = max(own, evenly, byRate/max(rates, 1e-9))
 	}
 	return own / sum(within)
 }
@@ -91,6 +97,12 @@ func (r *Record) lanesOf(loop seriesKey) (all []*series) {
 func stallsOf(lanes []*series, within []Span) (s Stalls) {
 	var stalled, failing time.Duration
 	for _, lane := range lanes {
+		for _, b := range lane.brief {
+			if part := total(intersection(within, []Span{b.Span})); part > 0 {
+				stalled += min(part, b.total)
+				s.Longest = max(s.Longest, b.longest)
+			}
+		}
 		for _, gap := range lane.gaps {
 			if !gap.stalls() {
 				continue

@@ -2,13 +2,12 @@ package demand
 
 import (
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
-// routeKey has all that decides which series a request belongs to, and how long it usually takes.
+// routeKey has all that decides which series a request belongs to.
 type routeKey struct {
 	bound, answerer history.NodeID
 	workload        history.WorkloadNumber
@@ -21,10 +20,7 @@ type route struct {
 	lane  *lane
 	write bool
 	stops []stop
-
-	// The number and the total latency of the successes that didn't have to wait.
-	prompt    int64
-	latencies time.Duration
+	usual *usual
 }
 
 type stop struct {
@@ -40,7 +36,11 @@ func (r *Record) routeOf(op *history.Op) *route {
 	if r.lanes[op.Node] == nil {
 		r.lanes[op.Node] = newLane(r.faults, op.Node, r.load)
 	}
-	to := &route{lane: r.lanes[op.Node], write: key.write}
+	kind := kindKey{op.Workload, op.Request.Kind}
+	if r.usual[kind] == nil {
+		r.usual[kind] = &usual{}
+	}
+	to := &route{lane: r.lanes[op.Node], write: key.write, usual: r.usual[kind]}
 	add := func(key seriesKey, of *lane) {
 		s := r.seriesOf(key)
 		to.stops = append(to.stops, stop{s, s.clientsOf(of)})
@@ -69,32 +69,4 @@ func groupOf(op string) string {
 		return latency.Reads
 	}
 	return latency.Writes
-}
-
-// request is what the record needs of one.
-type request struct {
-	Span
-	failed bool // it was refused, or got no response
-	waited bool // it succeeded, but took much longer than usual
-}
-
-// A request has waited if it took at least leastWait, and several times as long as is usual for its kind.
-const (
-	leastWait = 100 * time.Millisecond
-	unusual   = 4
-)
-
-// classify says how an operation went, and learns from it what is usual.
-func (to *route) classify(op *history.Op) request {
-	req := request{Span: Span{op.Call, max(op.Call, op.Return)}, failed: op.Result.Outcome != history.OK && !latency.IsLostSwap(op)}
-	if req.failed {
-		return req
-	}
-	took := req.Length()
-	req.waited = took >= leastWait && to.prompt > 0 && took/unusual > to.latencies/time.Duration(to.prompt)
-	if !req.waited {
-		to.prompt++
-		to.latencies += took
-	}
-	return req
 }

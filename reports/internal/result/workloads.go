@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/internal/text/table"
@@ -19,7 +20,7 @@ func (b *builder) withWorkloads(t table.Table) table.Table {
 	for i, row := range t.Rows {
 		sender := b.onlySender(row[0].Text)
 		labeled[[2]string{sender, row[0].Text}] = true
-		t.Rows[i] = append(table.Cells(summary.Clip(sender, 40)), row...)
+		t.Rows[i] = append(table.Cells(summary.Clip(cmp.Or(sender, latency.All), 40)), row...)
 	}
 	for _, w := range b.Latency.Workloads {
 		for _, op := range b.rowsOf(w) {
