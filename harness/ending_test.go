@@ -77,3 +77,30 @@ func endLoad(t *testing.T, choose func(*scenarios.Load), ending string) {
 		t.Errorf("%d operations were measured, want %d", measured, l.Total)
 	}
 }
+
+// Twenty clients queue for one lock, so each waits for two seconds. All measured waits end after the load.
+func TestTheEndOfALoadShortensNoWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := small("", 1)
+		s.Faults.Random = nil
+		l := &s.Load
+		l.Workloads, l.Locks, l.Clients.N, l.Clients.PerNode = []string{"lock"}, 1, 20, false
+		l.Warmup, l.Duration, l.Timeout, l.TTL, l.Hold = 3*time.Second, time.Second, 10*time.Second, 30*time.Second, 100*time.Millisecond
+		r, err := Run(t.Context(), Config{Scenario: s, Driver: slowDriver(time.Millisecond), Store: t.TempDir()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		waits := 0
+		for _, op := range r.History.Ops {
+			if op.Stage != history.Load || op.Request.Kind != history.Lock {
+				continue
+			}
+			if waits++; op.Return-op.Call < 1800*time.Millisecond {
+				t.Errorf("%s only waited for %v", op.Name(), op.Return-op.Call)
+			}
+		}
+		if waits < 5 {
+			t.Errorf("only %d waits were measured", waits)
+		}
+	})
+}

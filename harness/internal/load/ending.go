@@ -51,6 +51,9 @@ func (w *worker) trackLease() {
 	switch req := &w.Last.Request; req.Kind {
 	case history.Lock, history.Campaign:
 		w.blockingLease = req.Lease
+		if w.Last.Result.Outcome == history.OK {
+			w.heldSince = w.Last.Return
+		}
 	case history.Unlock, history.Resign, history.Revoke:
 		if w.Last.Result.Outcome == history.OK {
 			w.blockingLease = 0
@@ -58,10 +61,12 @@ func (w *worker) trackLease() {
 	}
 }
 
-// leave ends the worker's part in the load. The revocation of its lease is checked, but not measured.
-func (w *worker) leave() {
+// leave ends the worker's part in the load. Unless that was stopped, it holds its lock for as long as usual, or the measured waits of the
+// others would be too short. The revocation of its lease is checked, but not measured.
+func (w *worker) leave(ctx context.Context) {
 	w.end.announce()
 	if w.blockingLease != 0 {
+		_ = w.run.Until(ctx, w.heldSince+w.hold)
 		w.Now(w.limits.parent, history.Probe, history.Request{Kind: history.Revoke, Lease: w.blockingLease})
 	}
 }

@@ -105,7 +105,7 @@ func (l *lane) start(ctx context.Context, w *worker) {
 			next, more = l.next(w, next)
 		}
 		if !next.rests {
-			w.leave()
+			w.leave(ctx)
 		}
 		if !more && w == l.first[0] { // the load lasts until the next operation would be due, or its rate would seem higher than it is
 			_ = w.run.Until(ctx, l.until)
@@ -168,7 +168,7 @@ func (l *lane) take() (turn, bool) {
 }
 
 // carryOut sends an operation when it is due, and reports whether the worker should go on. What is still waiting when the load ends is
-// counted, not sent. Operations that fall due while the member's gate is shut are not part of the load; earlier ones wait until it opens.
+// counted, not sent. Operations that meet a shut gate are not part of the load, apart from a backlog, which waits until it opens.
 // Operations above the rate limit aren't part of the load either.
 func (l *lane) carryOut(ctx context.Context, w *worker, t *turn) bool {
 	run := w.run
@@ -177,7 +177,7 @@ func (l *lane) carryOut(ctx context.Context, w *worker, t *turn) bool {
 		return false
 	}
 	since, shut := run.Gates.Since(w.Node)
-	if shut && t.due >= since {
+	if shut && (t.due >= since || !t.waited) {
 		l.skip(t.due >= run.LoadStart)
 		return true
 	}

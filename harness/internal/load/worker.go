@@ -26,7 +26,9 @@ type worker struct {
 	unobserved  bool // its lane has yet to see its last operation
 
 	end           loadEnd
-	blockingLease int64 // other clients may be waiting for its keys to disappear; 0 = none
+	hold          time.Duration // for how long it keeps a lock or a leadership
+	heldSince     time.Duration // when it got the last one
+	blockingLease int64         // other clients may be waiting for its keys to disappear; 0 = none
 }
 
 // newWorker returns the worker with this place among all clients of the load.
@@ -37,7 +39,7 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 	if len(run.Plan.Loads) > 1 {
 		w.SetWorkload(history.WorkloadNumber(g.number + 1))
 	}
-	w.end = g.end
+	w.end, w.hold = g.end, g.load.Params.Hold
 	if run.Choices.GiveUp > 0 {
 		w.patience = run.Plan.Seed.Stream("patience", g.number, place)
 	}
@@ -47,7 +49,7 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 // closedLoop sends the next operation when the last one has returned. take counts down a load's total, of which the warm-up isn't a part.
 func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 	defer w.prepare(ctx)()
-	defer w.leave()
+	defer w.leave(ctx)
 	for ctx.Err() == nil && w.run.Rec.Now() < w.run.LoadEnd() {
 		if _, shut := w.run.Gates.Since(w.Node); shut {
 			if w.run.Until(ctx, w.run.Rec.Now()+gateLook) != nil {
