@@ -28,7 +28,7 @@ func (p *Phaser) recovered(until time.Duration) (at time.Duration, sure bool) {
 	if until != Forever && until-start < watched {
 		return 0, false
 	}
-	b := &backlog{healed: start, calls: map[NodeID]*[steps]answers{}}
+	b := &backlog{healed: start, calls: map[NodeID]*[steps]answers{}, served: map[NodeID]int{}}
 	for _, node := range p.withheld[p.spans[p.next].To] {
 		if p.asked[node] {
 			b.awaited = append(b.awaited, node)
@@ -52,8 +52,9 @@ type backlog struct {
 	// start, and of those that were due more than a step before the step and not returned at its start.
 	waiting, queued [steps + 1]int
 	calls           map[NodeID]*[steps]answers
-	awaited         []NodeID      // the members whose requests were withheld
-	returned        time.Duration // the last of the operations
+	served          map[NodeID]int // the step in which each member first returned a success
+	awaited         []NodeID       // the members whose requests were withheld
+	returned        time.Duration  // the last of the operations
 }
 
 // watched is for how long after a healing operations are counted.
@@ -88,6 +89,9 @@ func (b *backlog) add(op timing) {
 		switch op.outcome {
 		case OK:
 			count.ok++
+			if first, served := b.served[op.node]; !served || end < first {
+				b.served[op.node] = end
+			}
 		case Fail:
 			count.rejected++
 		}
@@ -138,11 +142,11 @@ func (b *backlog) good(first, end int) bool {
 	return true
 }
 
-// starting reports whether a member that hasn't served a request since the healing still rejects some from a step on.
+// starting reports whether a member that has rejected requests since the healing hasn't served any before a step.
 func (b *backlog) starting(from, end int) bool {
-	for _, calls := range b.calls {
+	for node, calls := range b.calls {
 		for i, count := range calls[:end] {
-			if i >= from && count.rejected > 0 {
+			if count.rejected > 0 && (i >= from || b.served[node] > from) {
 				return true
 			}
 			if count.ok > 0 {
