@@ -134,6 +134,9 @@ func comparison(root string, base, fresh []string, tolerance float64) (*compare.
 	if err != nil {
 		return nil, err
 	}
+	if slices.Equal(base, fresh) {
+		return compare.WithThemselves(old, tolerance), nil
+	}
 	return compare.Compare(old, other, tolerance), nil
 }
 

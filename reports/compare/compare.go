@@ -47,6 +47,7 @@ type Comparison struct {
 	releases string   // how those of Go differ, for counted work; "" = they don't
 	machines string   // how those of the two sides differ; "" = they don't
 	allowed  []string // see Allow
+	sameRuns bool     // the user has asked for them on both sides
 	excused  bool     // it only passes because of that
 }
 
@@ -66,17 +67,18 @@ type Row struct {
 	OfMembers bool
 	Tolerance float64 // only of counted work
 
-	name       string          // "" = Metric
-	claim      *claims.Verdict // of a claim about the change; nil = there is none
-	counted    *work.Metric    // nil = it isn't work
-	outcome    string          // for a bad outcome: its name, and how many runs of each side have it
-	doubt      string          // why it is undecided although the figures are clear
-	suspect    bool            // its estimate is beyond the tolerance
-	noisy      bool            // it only passes because the runs rule out a gross regression; see Comparison.resolution
-	unbounded  bool            // too few runs have it, and those don't rule out a gross regression
-	sparse     bool            // it doesn't decide, because each run has too few samples for it
-	disturbed  bool            // see metric
-	negligible bool            // it only passes because its values are so small
+	name             string          // "" = Metric
+	fromMark, toMark string          // what stands before a median that is only a bound
+	claim            *claims.Verdict // of a claim about the change; nil = there is none
+	counted          *work.Metric    // nil = it isn't work
+	outcome          string          // for a bad outcome: its name, and how many runs of each side have it
+	doubt            string          // why it is undecided although the figures are clear
+	suspect          bool            // its estimate is beyond the tolerance
+	noisy            bool            // it only passes because the runs rule out a gross regression; see Comparison.resolution
+	unbounded        bool            // too few runs have it, and those don't rule out a gross regression
+	sparse           bool            // it doesn't decide, because each run has too few samples for it
+	disturbed        bool            // see metric
+	negligible       bool            // it only passes because its values are so small
 }
 
 // Name returns the name of the row's metric in claims and reports: "read.p99{quiet}".
@@ -87,7 +89,17 @@ func (r Row) Name() string { return cmp.Or(r.name, r.Metric) }
 //
 // Runs that have counted work are only compared by that, with the interval of Student's t.
 func Compare(base, other []Run, tolerance float64) *Comparison {
-	c := &Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other)}
+	return (&Comparison{Base: base, New: other, Tolerance: tolerance, Warnings: warnings(base, other)}).decide()
+}
+
+// WithThemselves is Compare for a user who has named the same runs for both sides, to try out a gate.
+func WithThemselves(runs []Run, tolerance float64) *Comparison {
+	warned := append(warnings(runs, runs), "both sides are the same runs, so no change was tested")
+	return (&Comparison{Base: runs, New: runs, Tolerance: tolerance, Warnings: warned, sameRuns: true}).decide()
+}
+
+func (c *Comparison) decide() *Comparison {
+	base, other := c.Base, c.New
 	c.chooseTolerance()
 	if c.Counted() {
 		c.releases = otherReleases(base, other)
@@ -243,6 +255,12 @@ func (r Row) Show(v float64) string {
 	return fmt.Sprintf("%g %s", v, r.Unit)
 }
 
+// ShowFrom writes the base's median, marked if it is only a bound.
+func (r Row) ShowFrom() string { return r.fromMark + r.Show(r.From) }
+
+// ShowTo is like ShowFrom for the new runs.
+func (r Row) ShowTo() string { return r.toMark + r.Show(r.To) }
+
 // ShowChange writes a change, and ShowInterval its interval; "" where there is none.
 func (r Row) ShowChange() string { return percent(r.Change) }
 
@@ -270,7 +288,7 @@ func percent(share float64) string {
 // Differences are the rows as a report's section shows them.
 func (c *Comparison) Differences() (out []summary.Difference) {
 	for _, r := range c.Rows {
-		out = append(out, summary.Difference{Metric: r.Name(), Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval(), P: ShowP(r.P), Verdict: r.Verdict})
+		out = append(out, summary.Difference{Metric: r.Name(), Base: r.ShowFrom(), New: r.ShowTo(), Change: r.ShowChange(), Interval: r.ShowInterval(), P: ShowP(r.P), Verdict: r.Verdict})
 	}
 	return out
 }

@@ -34,7 +34,7 @@ func (c *Comparison) evidenceOfErrors(claim claims.Claim) (doubts, proofs []boun
 	if claim.Holds(worst) {
 		worst = -worst
 	}
-	change := fmt.Sprintf("from %s to %s", r.Show(r.From), r.Show(r.To))
+	change := fmt.Sprintf("from %s to %s", r.ShowFrom(), r.ShowTo())
 	if r.Verdict == "worse" {
 		proofs = []bounds.Source{{Range: bounds.Exactly(worst), Why: "the error rate rose " + change}}
 	}

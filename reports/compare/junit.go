@@ -23,7 +23,7 @@ func WriteJUnit(w io.Writer, c *Comparison) error {
 		return &junit.Reason{Type: kind, Message: strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), "; ")}
 	}
 	for _, r := range c.Rows {
-		change := r.Show(r.From) + " before, " + r.Show(r.To) + " now"
+		change := r.ShowFrom() + " before, " + r.ShowTo() + " now"
 		switch {
 		case r.outcome != "" && r.Verdict == "worse":
 			add("compare.metrics", r.Metric, reason("violation", change), nil)

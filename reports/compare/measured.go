@@ -67,6 +67,7 @@ func (c *Comparison) measuredRow(m metric, base, other []Run) (r Row, measured b
 	if len(before) == 0 || len(after) == 0 {
 		return r, false
 	}
+	r.fromMark, r.toMark = m.markOfMedian(base), m.markOfMedian(other)
 	e := estimateChange(before, after, paired)
 	r.From, r.To, r.Change, r.Lo, r.Hi = median(before), median(after), e.change, e.lo, e.hi
 	if m.Negligible > 0 {

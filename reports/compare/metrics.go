@@ -89,13 +89,23 @@ var typicalStatistics = []string{"p50", "p99", "mean", "rate"}
 
 // mostlyLowerBounds reports whether the median of the runs may be higher than they show.
 func (m metric) mostlyLowerBounds(runs []Run) bool {
-	bounds := 0
+	return m.mostly(runs, func(q units.Quantity) bool { return q.AtLeast })
+}
+
+// markOfMedian returns what stands before the median of the runs if it is only a bound.
+func (m metric) markOfMedian(runs []Run) string {
+	return units.BoundMark(m.mostlyLowerBounds(runs), m.mostly(runs, func(q units.Quantity) bool { return q.AtMost }))
+}
+
+// mostly reports whether at least half of the runs that have the metric have a kind of value.
+func (m metric) mostly(runs []Run, is func(units.Quantity) bool) bool {
+	count := 0
 	for _, r := range runs {
-		if quantity, known := m.value(r); known && quantity.AtLeast {
-			bounds++
+		if quantity, known := m.value(r); known && is(quantity) {
+			count++
 		}
 	}
-	return bounds > 0 && 2*bounds >= len(m.values(runs))
+	return count > 0 && 2*count >= len(m.values(runs))
 }
 
 // isSpeed reports whether the metric is a rate or a latency of operations.

@@ -22,7 +22,7 @@ func (c *Comparison) concludeScenarios() {
 		c.Reason = fmt.Sprintf("undecided: the sides differ in %s, so the figures don't compare the stores; "+
 			"measure both with one scenario, or select the sides by that setting", difference)
 	}
-	if shared := sharedRun(c.Base, c.New); shared != "" && c.Exit == summary.ExitPass {
+	if shared := sharedRun(c.Base, c.New); shared != "" && !c.sameRuns && c.Exit == summary.ExitPass {
 		c.Exit, c.Reason = summary.ExitUnknown, fmt.Sprintf("undecided: run %s is on both sides", shared)
 	}
 }

@@ -56,4 +56,8 @@ func TestRunsAreNotComparedWithThemselves(t *testing.T) {
 			t.Errorf("exit code %d, %s", c.Exit, c.Reason)
 		}
 	}
+	c := compare.WithThemselves(base, compare.UsualTolerance)
+	if c.Exit != summary.ExitPass || !strings.Contains(strings.Join(c.Warnings, "; "), "no change was tested") {
+		t.Errorf("on purpose: exit code %d, %s, with the warnings %q", c.Exit, c.Reason, c.Warnings)
+	}
 }

@@ -63,6 +63,8 @@ func operations(t figures.Table, ops, phases []string, ofWorkloads []workloadRow
 		scope := phase
 		if workload != "" {
 			scope = "workload=" + workload
+		} else if len(ofWorkloads) > 0 {
+			workload = latency.All
 		}
 		var names []string
 		for _, column := range columns {

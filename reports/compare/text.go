@@ -101,7 +101,7 @@ func (c *Comparison) table() table.Table {
 		t.Columns[testColumn].Name = "tolerance"
 	}
 	for _, r := range c.Rows {
-		t.Add(r.Name(), r.Show(r.From), r.Show(r.To), r.ShowChange(), r.ShowInterval(), r.ShowTest(), r.mark()+" "+r.ShowVerdict())
+		t.Add(r.Name(), r.ShowFrom(), r.ShowTo(), r.ShowChange(), r.ShowInterval(), r.ShowTest(), r.mark()+" "+r.ShowVerdict())
 	}
 	return t
 }

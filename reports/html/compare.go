@@ -73,7 +73,7 @@ func about(runs, others []compare.Run) string {
 }
 
 func compared(r compare.Row) comparedRow {
-	row := comparedRow{Metric: r.Name(), Verdict: r.Verdict, Label: r.ShowVerdict(), Base: r.Show(r.From), New: r.Show(r.To), Change: r.ShowChange(), Interval: r.ShowInterval()}
+	row := comparedRow{Metric: r.Name(), Verdict: r.Verdict, Label: r.ShowVerdict(), Base: r.ShowFrom(), New: r.ShowTo(), Change: r.ShowChange(), Interval: r.ShowInterval()}
 	if row.P = r.ShowTest(); row.P == "" {
 		return row
 	}
