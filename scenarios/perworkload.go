@@ -183,6 +183,9 @@ func (l *Load) hasRateOfZero() bool {
 // checkOwnValues says what is wrong with the rates and clients of single workloads.
 func (s *Scenario) checkOwnValues(say func(path, format string, args ...any)) {
 	l := &s.Load
+	if len(l.Workloads) == 0 { // that has its own error
+		return
+	}
 	isForeign := func(path, name string) bool {
 		foreign := !slices.Contains(l.Workloads, name)
 		if foreign {

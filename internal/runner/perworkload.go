@@ -24,7 +24,7 @@ func (c *Checked) fitWorkloads(req *Request, written *scenarios.Load) error {
 		why := whyUnused(l, change)
 		switch {
 		case why == "":
-		case change.Origin == FromCall:
+		case change.Origin == FromCall, change.Origin == FromAxis && !strings.Contains(change.Value, "="): // its label would be false in every table
 			return failure.Usagef("%s %s would have no effect: %s", change.Name, change.Value, why)
 		default:
 			c.Ineffective = append(c.Ineffective, fmt.Sprintf("%s=%s had no effect: %s", change.Name, change.Value, why))
