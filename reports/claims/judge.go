@@ -47,12 +47,14 @@ type Judged struct {
 	NeededRate  float64       // the total request rate per second at which a run could decide; 0 = the rate isn't the problem
 	Busy        bool          // it is inconclusive because of the machine's delay
 	Limited     bool          // it is inconclusive because Whitewater was the limit
+	Stalled     bool          // it is inconclusive because a closed loop omitted requests
 	TooShort    bool          // too few seconds were measured for it
 	TooFew      bool          // too few operations were measured for it
 	unsupported bool          // the value is a percentile of too few samples, so it isn't shown
 	part        float64       // of the run, that is of the claim's phase
 	sides       []Judged      // of a Ratio: its own part of the load, and the phase that it is relative to
 	observed    bool          // the value is judged as it was observed, without a confidence interval
+	withheld    bool          // Lo and Hi are the bounds that withheld requests leave
 	final       bool          // the load is over
 
 	spread   string        // why the interval is as wide as it is, if that isn't chance
@@ -172,6 +174,7 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
+	j.Stalled = j.Verdict == Inconclusive && j.omitted.stalls.Share > j.omitted.withheld && j.Why == j.omitted.why()
 	j.trimInterval(f.Recording)
 	j.markWithheld(f)
 	if c.To > 0 {

@@ -18,15 +18,20 @@ type omission struct {
 	withheld float64       // Whitewater has dropped them, so they may have had any outcome
 	unasked  float64       // they went to other members than the claim's
 	stalls   demand.Stalls // a closed loop would have sent them if the store hadn't stalled: coordinated omission
-	member   history.NodeID
+
+	// These only decide the wording.
+	member history.NodeID
+	storm  bool
 }
+
+func (o omission) none() bool { return o.withheld+o.unasked+o.stalls.Share == 0 }
 
 func (j *Judged) omission(f Facts) omission {
 	if f.Demand == nil || j.Metric.OfChecks {
 		return omission{}
 	}
 	r := f.Recording
-	o, spans := omission{withheld: j.withheldShare(f), member: j.Member}, demand.SpansOf(r, j.Phase)
+	o, spans := omission{withheld: j.withheldShare(f), member: j.Member, storm: f.Storm}, demand.SpansOf(r, j.Phase)
 	if j.Metric.PerOp && !r.Open {
 		o.stalls = f.Demand.Stalls(j.Op, j.Member, j.Workload, spans)
 	}
@@ -65,7 +70,11 @@ func WithRandomArrivals(share float64, sent int64) float64 {
 func (o omission) why() string {
 	switch {
 	case o.withheld > 0 && o.withheld >= o.stalls.Share:
-		return fmt.Sprintf("Whitewater withheld up to %s of the requests; run again with this claim, and without checkpoints", units.ShowShare(o.withheld))
+		remedy := "run again with this claim"
+		if o.storm {
+			remedy += ", and without checkpoints"
+		}
+		return fmt.Sprintf("Whitewater withheld up to %s of the requests; %s", units.ShowShare(o.withheld), remedy)
 	case o.unasked > o.stalls.Share:
 		return fmt.Sprintf("%s got no requests for %s of the time, so its availability then is unknown", o.member, units.ShowShare(o.unasked))
 	}
@@ -85,7 +94,7 @@ func (j *Judged) doubtOmission(f Facts) {
 	if j.Unit == Rate { // a closed loop has whatever rate the store allows
 		o.stalls.Share = 0
 	}
-	if !j.Metric.PerOp || o.withheld+o.unasked+o.stalls.Share == 0 {
+	if !j.Metric.PerOp || o.none() {
 		return
 	}
 	where := j.withOmitted(f, j.evidence().Measured.Range)
@@ -143,18 +152,21 @@ func (j *Judged) shiftedQuantile(f Facts, fast, slow, slowest float64) bounds.Ra
 func (j *Judged) markWithheld(f Facts) {
 	const notably = .05
 	j.complete = bounds.Exactly(j.Value)
-	if !j.Metric.PerOp || j.Unit == Ratio || math.IsNaN(j.Value) || j.omitted == (omission{member: j.omitted.member}) {
+	if !j.Metric.PerOp || j.Unit == Ratio || math.IsNaN(j.Value) || j.omitted.none() {
 		return
 	}
 	j.complete = j.withOmitted(f, j.complete)
 	if j.omitted.withheld == 0 {
 		return
 	}
-	switch width := j.complete.Hi - j.complete.Lo; {
-	case j.Unit == Share && width <= errorShare, j.Unit != Share && width <= notably*j.Value:
-	case j.Unit == Share && j.Metric.Higher:
-		j.Value, j.AtMost = j.complete.Hi, true
-	default:
-		j.Value, j.AtLeast = j.complete.Lo, true
+	width := j.complete.Hi - j.complete.Lo
+	if j.Unit == Share && width <= errorShare || j.Unit != Share && width <= notably*j.Value {
+		return
+	}
+	j.Lo, j.Hi, j.Confidence, j.withheld = j.complete.Lo, j.complete.Hi, 1, true
+	if j.Unit == Share && j.Metric.Higher {
+		j.Value, j.AtMost = j.Hi, true
+	} else {
+		j.Value, j.AtLeast = j.Lo, true
 	}
 }

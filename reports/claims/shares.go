@@ -37,7 +37,7 @@ func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
 	r, whole, part := f.Recording, j.filter(latency.Every...), j.filter(outcomes...)
 	j.N = r.Count(whole)
 	seen := r.Count(part)
-	if j.N == 0 { // a store that is far behind spends the load on what was due before it
+	if j.N == 0 && r.LeftCount() > 0 { // a store that is far behind spends the load on what was due before it
 		j.N, seen = r.Ends(j.Op, j.Phase, latency.Every...), r.Ends(j.Op, j.Phase, outcomes...)
 	}
 	unsent := map[int]int64{}

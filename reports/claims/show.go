@@ -33,6 +33,9 @@ func (j Judged) ShowValue() string {
 	if j.unsupported || math.IsNaN(j.Value) {
 		return NoFigure
 	}
+	if j.withheld && !math.IsInf(j.Hi, 1) {
+		return j.Show(j.Lo) + " – " + j.Show(j.Hi)
+	}
 	if j.AtMost && !j.AtLeast && j.Verdict == Missed && !math.IsNaN(j.Lo) { // an upper bound alone wouldn't show why
 		return j.Show(j.Lo) + " – " + j.Show(j.Value)
 	}

@@ -204,6 +204,9 @@ func (s *Summary) deciding() (steps []Step) {
 		return s.decidingLosses()
 	case s.neededRate() > 0:
 		return []Step{s.atNeededRate(), {c.Changed, "tries again; first change the scenario's load, so that it offers the claimed rate"}}
+	case c.Changed != "" && len(s.Meta.Workloads) == 0 && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Stalled }):
+		rate := fmt.Sprintf("--rate %.0f/s", max(1, s.Throughput()/2))
+		return []Step{{c.changed(rate), "sends an open loop, which goes on while the store stalls"}}
 	case s.fewClients() != "" && s.moreClients() != "" && slices.ContainsFunc(s.Claims, func(c claims.Judged) bool { return c.Limited }):
 		return []Step{{c.changed(s.moreClients()), "adds clients whenever all are busy"}}
 	case s.Limited() != "" && s.Busy() == "" && c.Lighter != "":
