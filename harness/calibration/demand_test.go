@@ -113,11 +113,17 @@ func (w world) truths(sent []sentRequest, r *latency.Recording) map[string]trueF
 		w.addOperations(truths, "", planned, planned, r)
 	}
 	addTime := func(name string, spans []span) {
-		longest := 0.0
-		for _, s := range spans {
-			longest = max(longest, s.length().Seconds())
+		longest, joined := 0.0, 0.0
+		var current span
+		for i, s := range spans {
+			// Nobody can tell two outages apart if no request arrived between them.
+			if i == 0 || slices.ContainsFunc(sent, func(r sentRequest) bool { return r.from >= current.to && r.from < s.from }) {
+				current.from = s.from
+			}
+			current.to = s.to
+			longest, joined = max(longest, s.length().Seconds()), max(joined, current.length().Seconds())
 		}
-		truths[name] = trueFigure{claims.Duration, longest, longest, max(.1, tolerance*longest) + 3*w.median.Seconds(), true}
+		truths[name] = trueFigure{claims.Duration, longest, joined, max(.1, tolerance*longest) + 3*w.median.Seconds(), true}
 	}
 	addTime("unavailable.max", w.outages(-1))
 	addTime("write_gap.max", w.outages(-1))
@@ -129,13 +135,15 @@ func (w world) truths(sent []sentRequest, r *latency.Recording) map[string]trueF
 	}
 	var elections []span
 	for _, k := range w.kills {
-		elections = append(elections, k.election)
+		if k.election != (span{}) {
+			elections = append(elections, k.election)
+		}
 	}
 	addTime("leader_gap.max", elections)
 	if len(w.kills) > 0 {
 		addTime("recovery.max", elections)
 	}
-	if w.members > 1 && slices.ContainsFunc(elections, func(s span) bool { return s.length() > 0 }) {
+	if w.members > 1 && len(elections) > 0 {
 		addTime("failover.max", elections)
 	}
 	return truths
@@ -234,8 +242,8 @@ func (s *score) wrongVerdicts(sum *reports.Summary, truths map[string]trueFigure
 			scale = float64(time.Second)
 		}
 		holds, holdsAtWorst := c.Holds(scale*want.value), c.Holds(scale*want.worst)
-		// Rejections alone can miss a limit on the latency. Any other miss must show in the figure.
-		rightlyMissed := !holds || !holdsAtWorst && strings.Contains(c.Why, "were rejected")
+		// Rejections alone can miss a limit on the latency, and outages that look like one a limit on their length.
+		rightlyMissed := !holds || !holdsAtWorst && (c.Metric.Gap || strings.Contains(c.Why, "were rejected"))
 		if c.Verdict == claims.Met && !(holds && holdsAtWorst) || c.Verdict == claims.Missed && !rightlyMissed {
 			wrong = append(wrong, fmt.Sprintf("%s is %s at %s, and the truth is %.4g, or %.4g at worst: %s",
 				c.Expr, c.Verdict, c.ShowValue(), want.value, want.worst, c.Why))

@@ -119,11 +119,11 @@ func TestRequestsAreWithheldUntilTheNextOne(t *testing.T) {
 }
 
 func TestOnlyAClosedLoopStalls(t *testing.T) {
-	for open, want := range map[bool]demand.Stalls{true: {}, false: {Share: .15, FailShare: .05, Longest: 2 * time.Second}} {
+	for open, want := range map[bool]demand.Stalls{true: {}, false: {Share: .2, FailShare: 1.0 / 15, Longest: 2 * time.Second}} {
 		l := newLoad(open)
 		l.steady("n1", 0, 2, history.OK)
 		l.send("n1", history.Put, 2, 2, history.OK)
-		l.steady("n1", 4, 5, history.OK) // the client then sleeps, which is no stall
+		l.steady("n1", 4, 5, history.OK) // the client then sleeps, which is neither a stall nor work
 		l.steady("n2", 0, 2, history.OK)
 		l.steady("n2", 2.05, 2.95, history.Fail)
 		l.steady("n2", 3, 10, history.OK)
@@ -153,7 +153,7 @@ func TestAStallCountsWhoeverEndsIt(t *testing.T) {
 	l.send("n1", history.Put, 2, 5, history.OK)
 	l.Ops[len(l.Ops)-1].Result.By = "n2"
 	r := l.record()
-	if got := r.Stalls("write", "", "", []demand.Span{r.Load()}); got.Share != .5 {
+	if got := r.Stalls("write", "", "", []demand.Span{r.Load()}); got.Share != 5.0/7 {
 		t.Errorf("the stalls are %+v", got)
 	}
 }

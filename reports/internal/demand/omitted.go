@@ -51,7 +51,7 @@ func (r *Record) Withheld(member history.NodeID, within []Span, plan Plan) float
 
 // Stalls is the time in which the clients of a closed loop were waiting or being refused, and so sent fewer requests than they would have.
 type Stalls struct {
-	Share      float64 // of the time, on average over the members
+	Share      float64 // of the time in which the clients were at work, on average over the members
 	FailShare  float64 // the same for the stalls in which requests failed
 	Longest    time.Duration
 	Unfinished bool // the longest one outlasted the load
@@ -72,8 +72,10 @@ func (r *Record) Stalls(op string, member history.NodeID, workload string, withi
 		if workload != "" && r.meta.FindWorkload(workload) != loop.workload || len(r.lanesOf(loop)) == 0 {
 			continue
 		}
+		loop.group = ""
+		busy := busyTime(r.lanesOf(loop), within)
 		for _, loop.group = range groups {
-			worst = worst.orWorse(stallsOf(r.lanesOf(loop), within))
+			worst = worst.orWorse(stallsOf(r.lanesOf(loop), within, busy))
 		}
 	}
 	return worst
@@ -94,7 +96,21 @@ func (r *Record) lanesOf(loop seriesKey) (all []*series) {
 	return all
 }
 
-func stallsOf(lanes []*series, within []Span) (s Stalls) {
+// busyTime returns for how long the clients of a lane were at work, on average. They weren't in a long gap without any trouble, such as the sleep
+// of a Jepsen test.
+func busyTime(lanes []*series, within []Span) time.Duration {
+	var idle time.Duration
+	for _, lane := range lanes {
+		for _, gap := range lane.gaps {
+			if !gap.Troubled && gap.Length()-gap.Proven.Length() >= time.Second {
+				idle += total(intersection(within, []Span{gap.Span}))
+			}
+		}
+	}
+	return total(within) - idle/time.Duration(len(lanes))
+}
+
+func stallsOf(lanes []*series, within []Span, busy time.Duration) (s Stalls) {
 	var stalled, failing time.Duration
 	for _, lane := range lanes {
 		for _, b := range lane.brief {
@@ -118,8 +134,8 @@ func stallsOf(lanes []*series, within []Span) (s Stalls) {
 			s.Longest, s.Unfinished = max(s.Longest, gap.Length()), s.Unfinished || gap.Unfinished
 		}
 	}
-	all := max(1, float64(len(lanes))*float64(total(within)))
-	s.Share, s.FailShare = float64(stalled)/all, float64(failing)/all
+	all := max(1, float64(len(lanes))*float64(busy))
+	s.Share, s.FailShare = min(1, float64(stalled)/all), min(1, float64(failing)/all)
 	return s
 }
 
