@@ -32,7 +32,7 @@ func (b *builder) faults() table.Table {
 	if i := slices.IndexFunc(b.Faults, hadNoEffect); i >= 0 && !b.full && evidence(b.Faults[i]) != "" {
 		t.Notes = append(t.Notes, b.Faults[i].Name+": "+evidence(b.Faults[i]))
 	}
-	t.Explain("≥", "withheld, or not seen to end")
+	t.Explain("≥", "unanswered, unsent, or unfinished")
 	t.Explain("≤", "not observed all the time")
 	if omitted := len(b.Faults) - len(t.Rows); omitted > 0 {
 		worst := rowOf(t.Columns, map[string]string{"fault": fmt.Sprint("worst of all ", len(b.Faults))})
