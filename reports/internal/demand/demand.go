@@ -95,7 +95,7 @@ func (r *Record) Finish() {
 		s.finish(r.load.To)
 	}
 	for _, l := range r.lanes {
-		l.finish(r.load.To)
+		l.finish(r.load)
 	}
 }
 

@@ -3,7 +3,6 @@ package demand
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
@@ -12,6 +11,7 @@ import (
 // lane is the share of the load that goes to one member first.
 type lane struct {
 	requests int64
+	rate     float64 // of requests while none were withheld; it is known after finish
 	reads    clients // of anything but writes; a member that leaves them waiting accepts no writes either
 	down     []Span  // when a fault kept the member from serving
 	withheld []Span  // when Whitewater dropped its requests
@@ -47,9 +47,12 @@ func (l *lane) see(op *history.Op) {
 	}
 }
 
-func (l *lane) finish(end time.Duration) {
+func (l *lane) finish(load Span) {
 	for i := l.resumed; i < len(l.withheld); i++ {
-		l.withheld[i].To = max(l.withheld[i].To, end)
+		l.withheld[i].To = max(l.withheld[i].To, load.To)
 	}
 	l.withheld = union(l.withheld)
+	if asked := load.Length() - total(intersection(l.withheld, []Span{load})); asked > 0 {
+		l.rate = float64(l.requests) / asked.Seconds()
+	}
 }

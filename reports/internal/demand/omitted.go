@@ -34,11 +34,9 @@ func (r *Record) Withheld(member history.NodeID, within []Span, plan Plan) float
 		if node == member {
 			own = dropped
 		}
-		asked := sum([]Span{r.load}) - sum(intersection(l.withheld, []Span{r.load}))
-		rate := float64(l.requests) / max(asked, 1e-9)
 		evenly += dropped / float64(len(r.lanes))
-		byRate += dropped * rate
-		rates += rate
+		byRate += dropped * l.rate
+		rates += l.rate
 	}
 	if evenly == 0 {
 		return 0
