@@ -2,11 +2,11 @@ package summary
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
+	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
 // RetriesLine counts the requests that were sent again after a redirect, a rejection, or a refused connection.
@@ -46,18 +46,10 @@ func (t *retryTally) add(op *history.Op) {
 
 const refusedAndRetried = "no connection, then retried"
 
-// addRefusals counts each member that refused a connection once, unless the operation itself has ended as that member's error.
 func (t *retryTally) addRefusals(op *history.Op) {
-	var counted []history.NodeID
-	if op.Result.Outcome != history.OK {
-		counted = append(counted, op.Answerer())
-	}
-	for _, attempt := range op.Result.Said.Earlier {
-		if history.NoConnection(attempt.Error) && !slices.Contains(counted, attempt.Node) {
-			counted = append(counted, attempt.Node)
-			refusal := history.Result{Outcome: history.Fail, Error: refusedAndRetried}
-			t.refused.add(&history.Op{Node: attempt.Node, Call: op.Call, Return: op.Call, Result: refusal})
-		}
+	for _, node := range latency.Refusers(op) {
+		refusal := history.Result{Outcome: history.Fail, Error: refusedAndRetried}
+		t.refused.add(&history.Op{Node: node, Call: op.Call, Return: op.Call, Result: refusal})
 	}
 }
 
