@@ -49,8 +49,10 @@ func (j *Judged) withheldShare(f Facts) float64 {
 	r := f.Recording
 	spans := demand.SpansOf(r, j.Phase)
 	share := f.Demand.Withheld(j.Member, spans, f.Planned)
-	if planned := j.plannedRate(f, r.Seconds(j.Phase, false)); f.RateLimited && planned > 0 {
-		share = max(share, 1-j.dueRate(r)/planned)
+	if f.RateLimited {
+		if planned := j.plannedRate(f, r.Seconds(j.Phase, false)); planned > 0 {
+			share = max(share, 1-j.dueRate(r)/planned)
+		}
 	}
 	return WithRandomArrivals(share, j.due(r))
 }
