@@ -11,11 +11,8 @@
 //   - The files of a run: the tests of reports.
 //   - Stored runs: every command opens the runs in cmd/whitewater/testdata/stored, which release 0.1.0 wrote.
 //   - Stored hunts: harness/campaign/hunt/testdata has a hunt that release 0.2.0 wrote.
-//   - The Go API: this package's testdata lists what each release added.
 //
-// Before a release, raise the constant release in cmd/whitewater/version.go, and store the release's API:
-//
-//	WHITEWATER_API=0.7.0 go test ./internal/dev/arch
+// Before a release, raise the constant release in cmd/whitewater/version.go.
 package arch
 
 import (

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path"
 	"slices"
 	"strings"
 )
@@ -22,7 +23,7 @@ func interfaces(s *source) (found []string) {
 			t := spec.(*ast.TypeSpec)
 			if methods, is := t.Type.(*ast.InterfaceType); is && t.Name.IsExported() {
 				for _, name := range hiddenNames(s, methods) {
-					found = append(found, s.at(name.Pos(), "other modules can't implement %s, because they can't name %s: export it, or an alias", t.Name.Name, text(name)))
+					found = append(found, s.at(name.Pos(), "other modules can't implement %s, because they can't name %s: export it, or an alias", t.Name.Name, types.ExprString(name)))
 				}
 			}
 		}
@@ -60,3 +61,13 @@ func hiddenNames(s *source, t *ast.InterfaceType) (hidden []ast.Expr) {
 }
 
 func isInternal(dir string) bool { return slices.Contains(strings.Split(dir, "/"), "internal") }
+
+// importedAs returns the directory of the package of this module that a file imports under a name, or "".
+func importedAs(s *source, name string) string {
+	for _, imp := range s.file.Imports {
+		if dir, ours := strings.CutPrefix(literal(imp.Path), Module); ours && path.Base(dir) == name {
+			return dir
+		}
+	}
+	return ""
+}

@@ -53,19 +53,8 @@ func TestLinks(t *testing.T) {
 	}
 	pages, _ := fs.Glob(tree, "docs/*.md") // the pattern is right
 	for _, page := range pages {
-		isPointer := strings.HasPrefix(contents(t, tree, page), "# Moved\n") // it only keeps a released link working
-		if !linked[page] && !isPointer {
+		if !linked[page] {
 			t.Errorf("%s has no link to %s", index, page)
-		}
-	}
-}
-
-// Released versions print links in their results and messages, and stored runs keep them. These must still lead somewhere.
-func TestReleasedLinks(t *testing.T) {
-	tree := os.DirFS("../../..")
-	for _, target := range strings.Fields(contents(t, tree, "internal/dev/arch/released-links.txt")) {
-		if !exists(tree, target) {
-			t.Errorf("a release links to %s, which is gone", target)
 		}
 	}
 }

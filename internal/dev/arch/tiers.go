@@ -18,7 +18,7 @@ const ciScript = ".ci/run"
 // testVariables are Whitewater's environment variables that tests may read. Any other one could be a second switch for slow tests.
 var testVariables = []string{
 	"WHITEWATER_BENCH_OPS", "WHITEWATER_STREAM_OPS", // sizes
-	"WHITEWATER_API", "WHITEWATER_PAGES", // where to write something
+	"WHITEWATER_PAGES",                             // where to write something
 	"WHITEWATER_TEST_ETCD", "WHITEWATER_TEST_KUBE", // what the machine has
 	"WHITEWATER_TEST_HARNESS", // it makes the test's program a child process
 }
