@@ -116,7 +116,6 @@ import "embed"
 //go:embed internal/program/play/*[^t].go
 //go:embed internal/program/rpc/*[^t].go
 //go:embed internal/search/blame/*[^t].go internal/search/blame/count.go
-//go:embed internal/search/ddmin/*[^t].go
 //go:embed internal/search/figures/*[^t].go
 //go:embed internal/search/storm/*[^t].go
 //go:embed internal/seed/*[^t].go

@@ -15,10 +15,6 @@ type Capacity struct {
 	Connections, MaxConnections int64
 	// InMemory says that DBBytes is the member's memory, which includes its connections, and that a write replaces its key's old value.
 	InMemory bool
-	// MachineBytes is the memory of such a member's machine.
-	//
-	// Deprecated: It is neither set nor read, because a member in a container can only use a part of that memory. Use QuotaBytes.
-	MachineBytes int64
 	// Evictions counts the keys that the member has dropped to stay within its quota.
 	Evictions int64
 }

@@ -118,14 +118,6 @@ type Facts struct {
 	Members []history.NodeID
 	// Workloads are those whose operations the history tells apart.
 	Workloads []Workload
-	// Busy says what took processor time from the store. It acts like Crowded.
-	//
-	// Deprecated: Use Crowded.
-	Busy string
-	// Contention is ignored, so Busy may explain a miss of any size.
-	//
-	// Deprecated: Use Crowded.
-	Contention Contention
 
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached
 }

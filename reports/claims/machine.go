@@ -1,7 +1,6 @@
 package claims
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -47,8 +46,8 @@ func (j *Judged) doubtDelays(whole Facts) {
 
 // crowded returns the reason if other programs may explain any delay, or "".
 func (f Facts) crowded() string {
-	if why := cmp.Or(f.Crowded, f.Busy); why != "" {
-		return MachineBusy + why
+	if f.Crowded != "" {
+		return MachineBusy + f.Crowded
 	}
 	return ""
 }

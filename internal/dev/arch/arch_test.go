@@ -30,7 +30,7 @@ func TestTeeth(t *testing.T) {
 		{"a package of no layer", "left/x.go", ``, "package left is not in the import table"},
 		{"the ground floor", "history/x.go", `import "` + Module + `internal/seed"`, "history imports internal/seed"},
 		{"a second way to a run", "cmd/whitewater/x.go", `import "` + Module + "harness\"\nvar run = harness.Run", "only internal/runner"},
-		{"another in Go tests", "x.go", `import "` + Module + "harness\"\nvar fit = harness.Retarget", "only internal/runner"},
+		{"another in Go tests", "x.go", `import "` + Module + "harness\"\nvar plan = harness.Resolve", "only internal/runner"},
 		{"log", "store/x.go", `import "log"`, "logs go to a passed *slog.Logger"},
 		{"old rand", "store/x_test.go", `import "math/rand"`, "named stream"},
 		{"global rand", "store/x.go", "import \"math/rand/v2\"\nvar n = rand.IntN(3)", "rand.IntN: the global generator has no seed"},

@@ -24,7 +24,7 @@ const oneWay = "only internal/runner turns a scenario into a run, so that all en
 
 var bans = []ban{
 	{pkg: Module + "harness", in: "source", only: entryPoints, why: oneWay,
-		names: strings.Fields("Run Resolve Retarget Separate FollowLevel Impossible Provide ClientOf Greet Needs Unfit")},
+		names: strings.Fields("Run Resolve Provide ClientOf")},
 	{pkg: Module + "internal/fit", but: []string{"Checks"}, in: "source", only: entryPoints, why: oneWay},
 	{pkg: Module + "harness/simulation", names: []string{"Check", "CheckFault"}, in: "source", only: entryPoints, why: oneWay},
 	{pkg: Module + "scenarios", names: []string{"Find", "LoadTarget"}, in: "source", only: entryPoints, why: oneWay},

@@ -1,10 +1,7 @@
 package fit
 
 import (
-	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/target"
@@ -13,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// The functions in this file are those of package harness. They only ask what the store of a target file provides.
+// This file answers questions about the store of a target file alone, whatever the machine and the place.
 
 // Impossible returns why a store can't have a fault, or nil. net says that each member has a network of its own. Until Greet has asked the
 // store's client program, faults that need its requests are impossible.
@@ -37,22 +34,6 @@ func Unasked(store *target.Store, fault string) error {
 		return lack
 	}
 	return nil
-}
-
-// Retarget is ChangeStore, and also removes the random faults that the store can't have. It returns what it left out.
-func Retarget(s *scenarios.Scenario, file string, store *target.Store) (left []string, err error) {
-	ChangeStore(s, file, store)
-	drawn := scenarios.Scenario{Target: s.Target, Faults: scenarios.Faults{Random: s.Faults.Random, Storm: s.Faults.Storm}}
-	subjects := faultSubjects(&drawn, store, func(string) capability.Demand { return capability.Optional })
-	if NeedsClient(subjects) {
-		GreetAnyClient(context.Background(), s, store)
-	}
-	gaps := Waive(s, InStore(store, subjects...))
-	if rejected := Decide(subjects, gaps); len(rejected) > 0 {
-		return nil, fmt.Errorf("none of the scenario's faults is possible:\n   %s", strings.Join(Omissions(rejected), "\n   "))
-	}
-	Skip(s, gaps)
-	return Omissions(gaps), nil
 }
 
 // Unfit returns why a client program that was checked can't open a scenario's watches or carry out its faults, or nil.
