@@ -2,9 +2,11 @@ package checker
 
 import (
 	"cmp"
+
 	"github.com/whitewater-kv/whitewater/checker/health"
-	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker/programs"
 	"github.com/whitewater-kv/whitewater/checker/shortage"
+	"github.com/whitewater-kv/whitewater/checker/txn"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
@@ -35,14 +37,26 @@ const (
 	DefaultMemoryBytes = verdict.DefaultMemoryBytes
 )
 
-// PowerCut is a moment at which to cut the power of all members, and an acknowledged write that they must have afterwards.
-type PowerCut = powercuts.PowerCut
-
-// PowerCuts returns the power cuts that are worth trying with real members; see powercuts.Cuts.
-func PowerCuts(h *history.History) []PowerCut { return powercuts.Cuts(h) }
-
 // Shortage says what the machine ran out of during a run, or returns ""; see shortage.Of.
 func Shortage(h *history.History) string { return cmp.Or(h.Meta.Shortage, shortage.Of(h)) }
 
 // TooFewOperations ends the reason of a run that was too short.
 const TooFewOperations = health.TooFewOperations
+
+// Programs is the name of the check of test programs.
+const Programs = programs.Name
+
+// RegisterPrefix begins the keys of the registers that transactions read and write.
+const RegisterPrefix = txn.Registers
+
+// Tally counts the operations of a load, as the check "activity" does.
+type Tally = health.Tally
+
+// LacksService reports whether a check is unknown for a reason that an outage of the store would explain.
+func LacksService(r Result) bool { return health.LacksService(r) }
+
+// AcceptOutage returns a copy of the results in which the check "activity" passes for a given reason, if an outage is its only doubt.
+// Otherwise, it returns the results as they are, and false.
+func AcceptOutage(results []Result, why string) ([]Result, bool) {
+	return health.AcceptOutage(results, why)
+}

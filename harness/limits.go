@@ -5,10 +5,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/internal/demand"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
+	"github.com/whitewater-kv/whitewater/harness/internal/monitor"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // reserve fits a plan to the machine's limits, and waits until the runs beside it leave room. Simulations and stores inside this process
@@ -67,3 +69,7 @@ func (cfg Config) transport() demand.Transport {
 	}
 	return demand.PerRequest
 }
+
+// RoomLeft returns a function that fails when the memory or the disk of a run is nearly full. A simulation needs that from outside,
+// because it only gets fixed answers about its machine.
+func RoomLeft(run *store.Run) func() error { return monitor.RoomLeft(run) }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
@@ -16,7 +16,7 @@ import (
 func judgeLog(t *testing.T, log string) verdict.Verdict {
 	h := &history.History{Evidence: []history.Evidence{readLines(t, &Member{}, Reading{}, log)}}
 	h.Faults = []history.Fault{{Name: "partition", Effects: []history.Effect{history.CutsLinks}, TookEffect: true}}
-	return health.Crashes(t.Context(), h, verdict.Limits{}).Verdict
+	return checker.Judge(t.Context(), h, []string{"crashes"}, verdict.Limits{})[0].Verdict
 }
 
 // pythonWrites returns the writes with which a thread reports a chain of exceptions.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -218,7 +218,7 @@ func (w way) check(t *testing.T, programs string, moments ...string) {
 				want = verdict.Unknown
 			}
 			h := runUntil(t, s, moment)
-			got := health.Crashes(t.Context(), h, verdict.Limits{})
+			got := checker.Judge(t.Context(), h, []string{"crashes"}, verdict.Limits{})[0]
 			if got.Verdict != want || want == verdict.Fail && !strings.Contains(got.Why, w.quote) {
 				t.Errorf("%s: %v: %s\nwant %v with %q\n%s", w.command, got.Verdict, got.Why, want, w.quote, h)
 			}

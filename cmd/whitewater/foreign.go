@@ -19,7 +19,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/txn"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
@@ -295,7 +294,7 @@ func (a *app) foreignChecks(ctx context.Context, h *history.Stream) (names []str
 // It adds such values to initial as it meets them.
 func rewritesInitial(op *history.Op, initial map[string]string) (again bool) {
 	verdict.EachPut(&op.Request, func(p verdict.Pair) {
-		if op.Stage == history.Warmup && strings.HasPrefix(p.Key, txn.Registers) {
+		if op.Stage == history.Warmup && strings.HasPrefix(p.Key, checker.RegisterPrefix) {
 			initial[p.Key] = p.Value
 		} else if value, ok := initial[p.Key]; ok && value == p.Value && op.Result.Outcome != history.Fail {
 			again = true

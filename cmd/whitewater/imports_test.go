@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/history/exchange"
 )
@@ -117,7 +116,7 @@ func TestRegistersThatBeganWithZero(t *testing.T) {
 }
 
 func accuses(h *history.History) bool {
-	return linearizable.Check(context.Background(), h, checker.Limits{}).Verdict == checker.Fail
+	return checker.Judge(context.Background(), h, []string{"linearizable"}, checker.Limits{})[0].Verdict == checker.Fail
 }
 
 // tutorial is the history of three clients that read, write, and swap the numbers 0 to 2. Some are refused, and some get no answer.

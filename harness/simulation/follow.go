@@ -15,7 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
-	"github.com/whitewater-kv/whitewater/harness/internal/monitor"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
@@ -96,7 +96,7 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 			haltErr = f.standStill(ctx, p, stage)
 		})
 	})
-	err = f.await(ctx, proc, monitor.RoomLeft(run))
+	err = f.await(ctx, proc, harness.RoomLeft(run))
 	reading.Wait()
 	err = errors.Join(err, haltErr)
 	said := proc.Tail(1 << 20)

@@ -3,7 +3,7 @@ package summary
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -15,7 +15,7 @@ import (
 // Other checks may then be unknown, too, because unknown outcomes make them expensive. It is false if Whitewater may have caused the outage in
 // a way that the user didn't ask for.
 func (s *Summary) outageExplainsGaps(h *history.History) bool {
-	if !slices.ContainsFunc(s.Checks, health.LacksService) {
+	if !slices.ContainsFunc(s.Checks, checker.LacksService) {
 		return false
 	}
 	unhealed := slices.ContainsFunc(h.Faults, func(f history.Fault) bool { return f.MayRemain() })
@@ -38,7 +38,7 @@ func (s *Summary) acceptClaimedOutage() {
 	if limit < 0 || s.silence.Length() == 0 || s.silence.To >= s.loadEnd() {
 		return
 	}
-	if checks, accepted := health.AcceptOutage(s.Checks, "the outage is within the limit of the claim "+s.Claims[limit].Expr); accepted {
+	if checks, accepted := checker.AcceptOutage(s.Checks, "the outage is within the limit of the claim "+s.Claims[limit].Expr); accepted {
 		s.Checks = checks
 	}
 }

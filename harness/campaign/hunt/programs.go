@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/programs"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -238,7 +238,7 @@ func (h *Hunt) report(c *comparison, sides *answers.Sides, s *scenarios.Scenario
 	if r.Summary == nil {
 		return false
 	}
-	i := slices.IndexFunc(r.Summary.Symptoms, func(seen symptom.Symptom) bool { return seen.Check == programs.Name })
+	i := slices.IndexFunc(r.Summary.Symptoms, func(seen symptom.Symptom) bool { return seen.Check == checker.Programs })
 	if i < 0 {
 		return false
 	}

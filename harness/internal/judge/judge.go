@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/programs"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/problems"
@@ -138,7 +137,7 @@ func checksOf(s *scenarios.Scenario) []string {
 		return []string{"crashes"}
 	}
 	if len(s.Checks) == 0 && len(s.Load.Program) > 0 { // the others know nothing of its requests
-		return []string{"crashes", programs.Name}
+		return []string{"crashes", checker.Programs}
 	}
 	return s.Checks
 }

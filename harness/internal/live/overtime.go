@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
@@ -17,7 +17,7 @@ type Overtime struct {
 	over chan struct{} // closed when it is known
 
 	mu     sync.Mutex
-	tally  health.Tally
+	tally  checker.Tally
 	served int           // operations that have succeeded
 	wrote  time.Duration // when the last put or transaction was sent
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
@@ -55,12 +55,12 @@ func (c *Check) sample(ctx context.Context) error {
 	if h.Meta.Simulated {
 		most = simulatedCuts
 	}
-	for n, m := range powercuts.Sample(h, steps, most, seed.Seed(h.Meta.Seed).Stream("power cuts", 0)) {
+	for n, m := range checker.SamplePowerCuts(h, steps, most, seed.Seed(h.Meta.Seed).Stream("power cuts", 0)) {
 		cut := images.Cut{Since: ready(h), At: m.At}
 		if m.Torn {
 			cut.Rng = seed.Seed(h.Meta.Seed).Stream("torn power cut", n)
 		}
-		starts, err := c.startAfter(ctx, cut, powercuts.Promises(h, m.At, keysPerCut))
+		starts, err := c.startAfter(ctx, cut, checker.Promises(h, m.At, keysPerCut))
 		if err != nil {
 			return err
 		}
@@ -81,7 +81,7 @@ func (c *Check) sample(ctx context.Context) error {
 }
 
 // steps reads the file operations by which moments are chosen.
-func (c *Check) steps() (all []powercuts.FileStep, err error) {
+func (c *Check) steps() (all []checker.FileStep, err error) {
 	log, err := c.Folder.Unpack(FileLogFile)
 	if err != nil {
 		return nil, err
@@ -89,13 +89,13 @@ func (c *Check) steps() (all []powercuts.FileStep, err error) {
 	defer log.Close()
 	_, err = writelog.Read(log, func(op writelog.Op) error {
 		if op.Kind != writelog.Write {
-			all = append(all, powercuts.FileStep{
+			all = append(all, checker.FileStep{
 				At: op.At, Node: op.Node, Sync: op.Kind.IsSync(), What: fmt.Sprint(op.Kind, " ", op.Path),
 			})
 		}
 		return nil
 	})
-	slices.SortStableFunc(all, func(a, b powercuts.FileStep) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(all, func(a, b checker.FileStep) int { return cmp.Compare(a.At, b.At) })
 	return all, err
 }
 
@@ -113,7 +113,7 @@ func (c *Check) blameCut(ctx context.Context, disk *history.Disk, at time.Durati
 }
 
 // startAfter starts all members from the disks that a power cut leaves, and returns what each of them did.
-func (c *Check) startAfter(ctx context.Context, cut images.Cut, promises []*powercuts.Promise) (starts map[history.NodeID]history.DiskStart, err error) {
+func (c *Check) startAfter(ctx context.Context, cut images.Cut, promises []*checker.Promise) (starts map[history.NodeID]history.DiskStart, err error) {
 	spec, err := c.restore(cut)
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (c *Check) keepLogs(dir string, starts map[history.NodeID]history.DiskStart
 }
 
 // askFor reads keys through a member.
-func (c *Check) askFor(ctx context.Context, dial clients.Dialler, node history.NodeID, promises []*powercuts.Promise) history.DiskStart {
+func (c *Check) askFor(ctx context.Context, dial clients.Dialler, node history.NodeID, promises []*checker.Promise) history.DiskStart {
 	client, err := dial(ctx, node)
 	if err != nil {
 		return history.DiskStart{Error: err.Error()}
