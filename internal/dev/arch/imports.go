@@ -11,8 +11,8 @@ type layer struct {
 	parts []part
 }
 
-// A part is a directory, with those of its subdirectories that aren't parts themselves. It may import the packages below it, and the
-// directories that it lists.
+// A part is a directory, with those of its subdirectories that aren't parts themselves; "x/*" stands for the subdirectories of x alone. It
+// may import the packages below it and below the directories that it lists, unless those are in a higher layer.
 type part struct {
 	dir     string
 	extends string // a part that it may import, with all that this one may
@@ -39,6 +39,7 @@ var layers = []layer{
 		{dir: "reports", imports: "history checker internal/capability internal/machine/delay internal/machine/sleep internal/machine/valuetrace " +
 			"internal/search/blame internal/search/figures internal/simulation internal/stores/traits internal/program internal/seed internal/text"},
 		{dir: "checker", imports: "history internal/stores/listable internal/stores/traits internal/simulation internal/program internal/text"},
+		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
 		{dir: "internal/search", imports: "history nemesis internal/text"},
 		{dir: "cluster/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
@@ -75,6 +76,14 @@ var layers = []layer{
 
 // mayImport has the directories that each part may import.
 var mayImport = resolve(layers)
+
+// depth returns the number of layers above that of a package.
+func depth(dir string) int {
+	owner, _ := longest(mayImport, dir) // a package without one is reported by itself
+	return slices.IndexFunc(layers, func(l layer) bool {
+		return slices.ContainsFunc(l.parts, func(p part) bool { return p.dir == owner })
+	})
+}
 
 // resolve goes from the bottom up, because a part only extends one that follows it.
 func resolve(layers []layer) map[string][]string {
@@ -165,7 +174,7 @@ func imports(s *source) (found []string) {
 		if ours, ok := strings.CutPrefix(name, Module); ok {
 			allowed := below(ours, own) || belowAny(ours, mayImport[own])
 			excepted, _ := longest(notFor, s.dir)
-			if !allowed || belowAny(ours, notFor[excepted]) {
+			if !allowed || depth(ours) < depth(s.dir) || belowAny(ours, notFor[excepted]) {
 				found = append(found, s.at(imp.Pos(), "%s imports %s, which is not below it", s.dir, ours))
 			}
 			continue
@@ -194,7 +203,9 @@ func longest(table map[string][]string, name string) (best string, ok bool) {
 	return best, ok
 }
 
-func below(name, top string) bool { return name == top || strings.HasPrefix(name, top+"/") }
+func below(name, top string) bool {
+	return name == top || strings.HasPrefix(name, strings.TrimSuffix(top, "/*")+"/")
+}
 
 func belowAny(name string, tops []string) bool {
 	return slices.ContainsFunc(tops, func(top string) bool { return below(name, top) })

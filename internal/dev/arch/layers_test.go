@@ -9,15 +9,9 @@ import (
 )
 
 func TestNoPartListsAHigherLayer(t *testing.T) {
-	depth := map[string]int{}
-	for i, l := range layers {
-		for _, p := range l.parts {
-			depth[p.dir] = i
-		}
-	}
 	for dir, imports := range mayImport {
 		for _, imported := range imports {
-			if owner, ok := longest(mayImport, imported); !ok || depth[owner] < depth[dir] {
+			if depth(imported) < depth(dir) {
 				t.Errorf("%s lists %s, which is neither in its layer nor in a lower one", dir, imported)
 			}
 		}
