@@ -71,16 +71,12 @@ import "embed"
 //go:embed harness/internal/monitor/*[^t].go
 //go:embed harness/internal/plans/*[^t].go harness/internal/plans/adapt.go
 //go:embed harness/internal/powercut/*[^t].go harness/internal/powercut/powercut.go
-//go:embed harness/internal/problems/*[^t].go
 //go:embed harness/internal/quota/*[^t].go harness/internal/quota/forecast.go
 //go:embed harness/internal/survey/*[^t].go
 //go:embed harness/internal/throttle/*[^t].go
 //go:embed harness/internal/watches/*[^t].go
 //go:embed harness/simulation/inside/*[^t].go
 //go:embed history/*[^t].go history/effect.go history/inspect.go history/plaintext.go history/request.go history/text.go history/textrequest.go history/textresult.go history/textsent.go
-//go:embed history/lastwords/*[^t].go
-//go:embed history/moments/*[^t].go
-//go:embed history/traffic/*[^t].go
 //go:embed internal/capability/*[^t].go
 //go:embed internal/fit/*[^t].go internal/fit/client.go internal/fit/fit.go
 //go:embed internal/machine/alarm/*[^t].go
@@ -115,6 +111,10 @@ import "embed"
 //go:embed internal/program/*[^t].go
 //go:embed internal/program/play/*[^t].go
 //go:embed internal/program/rpc/*[^t].go
+//go:embed internal/records/lastwords/*[^t].go
+//go:embed internal/records/moments/*[^t].go
+//go:embed internal/records/problems/*[^t].go
+//go:embed internal/records/traffic/*[^t].go
 //go:embed internal/search/blame/*[^t].go internal/search/blame/count.go
 //go:embed internal/search/figures/*[^t].go
 //go:embed internal/search/storm/*[^t].go

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/reports/html/chinese"
 )
 

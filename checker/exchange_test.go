@@ -12,8 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/exchange"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange"
 )
 
 // readForeign reads a history that another tool recorded.
@@ -73,7 +73,7 @@ func TestRobustnessReports(t *testing.T) {
 		"ok":  {"linearizable": Pass, "revisions": Pass, "watch": Pass, "serializable": Pass, "lease": Pass},
 		"bad": {"linearizable": Fail, "revisions": Fail, "watch": Fail, "serializable": Pass, "lease": Pass},
 	} {
-		h, _, err := exchange.ReadRobustness(os.DirFS("../history/exchange/testdata/robustness/" + name))
+		h, _, err := exchange.ReadRobustness(os.DirFS("../internal/records/exchange/testdata/robustness/" + name))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,8 +13,8 @@ import (
 	"testing/fstest"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/exchange"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange"
 )
 
 // word is a keyword where a form has keywords, and a string elsewhere.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // An exit by a signal keeps a crash report, but doesn't take a routine line for one.

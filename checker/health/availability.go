@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 )
 
 // availability checks that the store serves whenever it can, and measures how long no operation succeeded around each fault.

@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // Crashes checks that no member crashed: that its log has no panic, fatal error, uncaught exception, report of a sanitizer, data race, or

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // refusalOf returns the error with which most of some members refused their last read after the load, without the parts that vary. It is ""

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 )
 
 // service follows when the cluster, or one member, served no request although clients sent some.

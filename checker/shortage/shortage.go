@@ -8,7 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // Of says what the machine ran out of, if that ended a member or a client program and no fault caused it: disk space, memory, file

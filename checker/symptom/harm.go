@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/internal/broken"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // Harm is how much a bug hurts the users of a store. A greater one is worse.

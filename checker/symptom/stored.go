@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // formerTitles has the titles of wrong data in hunts that were stored without identities, with the IDs of their anomalies.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // etcd logs keys, for example those of slow requests. Members with the user's data therefore write to a log that isn't kept, and the one that

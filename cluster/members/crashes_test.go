@@ -10,13 +10,13 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // output returns what some real programs have printed, one after the other.
 func output(t *testing.T, names ...string) (all string) {
 	for _, name := range names {
-		text, err := os.ReadFile("../../history/lastwords/testdata/output/" + name + ".log")
+		text, err := os.ReadFile("../../internal/records/lastwords/testdata/output/" + name + ".log")
 		if err != nil {
 			t.Fatal(err)
 		}

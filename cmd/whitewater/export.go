@@ -15,7 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 

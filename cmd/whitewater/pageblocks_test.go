@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 

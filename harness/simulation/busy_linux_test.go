@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // A loop is only reported if it lasts for seconds, hardly makes a system call, and its process was asked to look for one.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

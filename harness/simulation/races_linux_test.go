@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // A process reports each kind of data race with both functions. It reports nothing if its goroutines are in order, also without a lock.

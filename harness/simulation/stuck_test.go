@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness/internal/problems"
+	"github.com/whitewater-kv/whitewater/internal/records/problems"
 )
 
 // The error about a loop that never sleeps names the member and the line, and not the goroutines that wait.

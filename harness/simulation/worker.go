@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
-	"github.com/whitewater-kv/whitewater/internal/runfiles"
+	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/capacity"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
-	"github.com/whitewater-kv/whitewater/internal/runfiles"
+	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 // Arrow is a message from one lane to another. It begins when the message reaches its link, and ends when the link passes it on or loses it.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
-	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 // line is a line of a member's log. It is only taken apart if it is shown, because hunts tell the stories of thousands of runs.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 )
 
 // serviceTally collects what the operations prove about leaders and members. That counts for more than the polls.

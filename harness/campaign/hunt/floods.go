@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
-	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 // Flood counts the runs in which a member logged one error again and again, and describes the first. That breaks no promise, but the member

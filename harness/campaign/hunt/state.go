@@ -18,7 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/runfiles"
+	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"

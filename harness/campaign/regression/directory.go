@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/internal/runfiles"
+	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
 	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

@@ -9,9 +9,9 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
-	"github.com/whitewater-kv/whitewater/harness/internal/problems"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+	"github.com/whitewater-kv/whitewater/internal/records/problems"
 )
 
 // listed is the kind of load that sends a list of requests.

@@ -30,29 +30,32 @@ var layers = []layer{
 	}},
 	{"runs", []part{
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/fit internal/machine " +
-			"internal/program internal/runfiles internal/search internal/seed internal/simulation internal/source internal/stores internal/text"},
+			"internal/program internal/records internal/search internal/seed internal/simulation internal/source internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
 		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
 			"internal/program internal/text"},
 		{dir: "scenarios", imports: "history cluster checker/known checker/symptom internal/stores internal/program internal/text"},
 		{dir: "reports", imports: "history checker internal/capability internal/machine/delay internal/machine/sleep internal/machine/valuetrace " +
-			"internal/search/blame internal/search/figures internal/simulation internal/stores/traits internal/program internal/seed internal/text"},
-		{dir: "checker", imports: "history internal/stores/listable internal/stores/traits internal/simulation internal/program internal/text"},
+			"internal/program internal/records internal/search/blame internal/search/figures internal/seed internal/simulation internal/stores/traits " +
+			"internal/text"},
+		{dir: "checker", imports: "history internal/program internal/records internal/simulation internal/stores/listable internal/stores/traits " +
+			"internal/text"},
 		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
 		{dir: "internal/search", imports: "history nemesis internal/text"},
 		{dir: "cluster/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
 		{dir: "nemesis", imports: "history cluster internal/capability internal/machine internal/seed internal/text"},
 		{dir: "workloads", imports: "history internal/stores/listable internal/stores/traits internal/seed internal/text"},
-		{dir: "internal/runfiles", imports: "cluster/machine store"},
+		{dir: "internal/records/runfiles", imports: "cluster/machine store"},
 		{dir: "store", imports: "history internal/text"},
 	}},
 	{"the system", []part{
 		{dir: "examples", imports: "history cluster"},
 		{dir: "cluster/sites", imports: "cluster internal/places"},
 		{dir: "internal/places", imports: "cluster internal/capability"},
-		{dir: "cluster", imports: "history internal/capability internal/machine internal/simulation internal/stores internal/program internal/seed internal/text"},
+		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/simulation " +
+			"internal/stores internal/text"},
 		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets"},
 		{dir: "internal/stores", imports: "history cluster internal/machine/budget internal/machine/sleep internal/machine/sockets internal/program"},
 	}},
@@ -62,12 +65,11 @@ var layers = []layer{
 		{dir: "internal/simulation", imports: "history cluster/levers"},
 		{dir: "internal/program", imports: "history internal/machine/sleep"},
 		{dir: "internal/source", imports: "internal/machine/cache"},
-		{dir: "internal/machine", imports: "history cluster/levers internal/seed"},
+		{dir: "internal/machine", imports: "history cluster/levers internal/records internal/seed"},
 		{dir: "internal/capability", imports: "history"},
 	}},
 	{"the record", []part{
-		{dir: "history/exchange", imports: "history internal/text"},
-		{dir: "history/lastwords", imports: "internal/text"},
+		{dir: "internal/records", imports: "history internal/text"},
 		{dir: "history", imports: "internal/stores/traits"},
 		{dir: "internal/stores/traits", imports: "internal/text/yamlfile"},
 	}},

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 // An edge can't make the sender of a datagram wait, so it drops what doesn't fit, as a router does.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/traffic"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 // witness records the chunks that pass an edge between two members. A nil witness records nothing.

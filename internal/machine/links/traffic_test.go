@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/traffic"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
+	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 )
 
 func recorder() *traffic.Recorder {

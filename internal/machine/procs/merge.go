@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // mergeInterval is how often new lines are copied to the log. The order between stdout and stderr is only that precise.

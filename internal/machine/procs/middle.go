@@ -6,7 +6,7 @@ import (
 	"io"
 	"math"
 
-	"github.com/whitewater-kv/whitewater/history/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 const (

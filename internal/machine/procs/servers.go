@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
-	"github.com/whitewater-kv/whitewater/history/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/machine/signals"
+	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 
 // UnknownStatus is the status of a server that has ended, if the system doesn't say how.

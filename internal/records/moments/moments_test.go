@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/history/moments"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 )
 
 func TestSorter(t *testing.T) {

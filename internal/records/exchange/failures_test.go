@@ -6,7 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/history/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange"
 )
 
 // Each failure comes before the first write of a key, and after it. One that is an answer is wrong in one of these places.
