@@ -10,15 +10,10 @@ import "embed"
 //go:embed checker/auth/*[^t].go
 //go:embed checker/check/*[^t].go checker/check/chronicle_forget.go
 //go:embed checker/client/*[^t].go checker/client/client.go
-//go:embed checker/crash/*[^t].go
-//go:embed checker/excuse/*[^t].go checker/excuse/raft.go
 //go:embed checker/health/*[^t].go
-//go:embed checker/internal/broken/*[^t].go
-//go:embed checker/internal/doubt/doubt.go
 //go:embed checker/internal/opinion/*[^t].go
 //go:embed checker/internal/registers/*[^t].go
 //go:embed checker/keys/*[^t].go
-//go:embed checker/known/*[^t].go
 //go:embed checker/leaks/*[^t].go
 //go:embed checker/leases/*[^t].go checker/leases/doubt.go
 //go:embed checker/linearizable/*[^t].go checker/linearizable/excerpt.go
@@ -31,8 +26,6 @@ import "embed"
 //go:embed checker/powercuts/*[^t].go checker/powercuts/nostart.go
 //go:embed checker/programs/*[^t].go
 //go:embed checker/raft/*[^t].go checker/raft/raft.go
-//go:embed checker/shortage/*[^t].go
-//go:embed checker/symptom/*[^t].go
 //go:embed checker/txn/*[^t].go checker/txn/direct.go
 //go:embed checker/verdict/*[^t].go checker/verdict/context.go checker/verdict/result.go checker/verdict/text.go checker/verdict/verdict.go
 //go:embed checker/watches/*[^t].go checker/watches/report.go checker/watches/silent.go
@@ -78,6 +71,13 @@ import "embed"
 //go:embed harness/simulation/inside/*[^t].go
 //go:embed history/*[^t].go history/effect.go history/inspect.go history/plaintext.go history/request.go history/text.go history/textrequest.go history/textresult.go history/textsent.go
 //go:embed internal/capability/*[^t].go
+//go:embed internal/findings/broken/*[^t].go
+//go:embed internal/findings/crash/*[^t].go
+//go:embed internal/findings/doubt/doubt.go
+//go:embed internal/findings/excuse/*[^t].go internal/findings/excuse/raft.go
+//go:embed internal/findings/known/*[^t].go
+//go:embed internal/findings/shortage/*[^t].go
+//go:embed internal/findings/symptom/*[^t].go
 //go:embed internal/fit/*[^t].go internal/fit/client.go internal/fit/fit.go
 //go:embed internal/machine/alarm/*[^t].go
 //go:embed internal/machine/budget/*[^t].go internal/machine/budget/budget.go

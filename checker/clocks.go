@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // byClocks takes back what only differences between clocks explain, if load generators on several machines recorded the history.

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/client"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // doubt takes back violations for which only the whole history could show whether something else than the store is to blame.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // excuseLost takes back violations that may be due to what a lost load generator sent last, which isn't in the history. Each generator has

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/internal/registers"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/doubt"
 )
 
 // onlineValues checks the registers of a run that is going on, with the same code as after the run.

@@ -5,10 +5,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/health"
 	"github.com/whitewater-kv/whitewater/checker/programs"
-	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/txn"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/shortage"
 )
 
 // What a check concludes, and what it may spend.

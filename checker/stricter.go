@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 )
 

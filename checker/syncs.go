@@ -3,8 +3,8 @@ package checker
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // excuseMissedSyncs takes back violations that may all come from a power loss on a disk that doesn't see every sync. Checks that file their

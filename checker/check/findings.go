@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 )
 
 // Findings gathers what one check found on its way to a Result.

@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
-	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/linearizable"
-	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/doubt"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
+	"github.com/whitewater-kv/whitewater/internal/findings/shortage"
 )
 
 // Check judges the program that sent the load, if it wasn't Whitewater's own client: it kept to the protocol, sent each

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // judgeChanges reports a change of the members, or of their data's version, that a fault asked for and a healthy cluster didn't carry out.

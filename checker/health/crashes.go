@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/crash"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/crash"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
+	"github.com/whitewater-kv/whitewater/internal/findings/shortage"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 

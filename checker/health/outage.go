@@ -3,10 +3,10 @@ package health
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/doubt"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 var (

@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // applyLag is how long a leader may lack a lease that another member has already applied and acknowledged.

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // early is a sign that a lease has ended, or will end, before it was promised to: a key that is gone, a refusal, or a short remaining time.

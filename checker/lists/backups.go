@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // keptPuts is how many of each member's last puts are kept. The very last ones may not have returned when a backup begins.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 	"github.com/whitewater-kv/whitewater/internal/stores/listable"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // election judges elections as etcd promises them: by revisions. Every candidate has a key under the election's

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // locks judges mutual exclusion as etcd promises it: by revisions. Every contender has a key under the lock's name,

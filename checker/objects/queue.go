@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // queued is what happened to one value of a queue.

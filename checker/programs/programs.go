@@ -9,10 +9,10 @@ import (
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
-	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/doubt"
 	"github.com/whitewater-kv/whitewater/internal/program"
 )
 

@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // sameCompactions reports members that had applied a compaction, and are compacted less far than another member all the same.

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // leaderTerms judges that no term has two leaders and that no member's term goes back. Where the members' messages could be read, it

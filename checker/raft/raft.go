@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/excuse"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
 // raft judges Raft's own safety properties (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", figure 3) by what

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // writes is what is known of how a cluster's logs carry out the operations. Only values that one operation alone asks for can be told apart.

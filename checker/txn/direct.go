@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // internal records that a transaction didn't find a key as it had read or written it before.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // contradiction records a cycle of transactions.

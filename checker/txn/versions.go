@@ -7,8 +7,8 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // read records that a transaction read a value.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/crash"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 

@@ -17,12 +17,12 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	acceptance "github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	acceptance "github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 const huntHelp = `Search for bugs by generating short scenarios from a seed and running many of them in parallel. Runs use deterministic

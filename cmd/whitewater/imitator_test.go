@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 )
 
 // imitator is a server that has etcd's API without its maintenance, as kine does: imitator ADDRESS BACKEND. An etcd at BACKEND does the rest.

@@ -15,9 +15,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	acceptedfindings "github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	acceptedfindings "github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // checkYAML recognizes a file, or a part of one, by its top-level fields, and parses it. A file of no known kind is an error.

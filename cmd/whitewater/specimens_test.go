@@ -9,7 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
 
-// The table of bugs is made from checker/known, and that of searches from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes them again.
+// The table of bugs is made from internal/findings/known, and that of searches from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes them again.
 func TestFoundPage(t *testing.T) {
 	all, err := specimens.Read("../../docs/specimens.jsonl")
 	if err != nil {

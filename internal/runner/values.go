@@ -10,11 +10,11 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // Apply sets the flag's field. Claims, stages, faults at fixed times, and the server's flags are added to the scenario's.

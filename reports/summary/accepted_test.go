@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 func TestAcceptedViolationHidesNoDoubt(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/model"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 )
 

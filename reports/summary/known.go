@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // knownBugs are those that the checks found, each once.

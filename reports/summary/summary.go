@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"

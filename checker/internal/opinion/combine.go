@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // Second adds Porcupine's opinion to our own result. If we have passed what Porcupine refutes, one of the two is wrong, and the

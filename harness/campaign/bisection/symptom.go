@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports/cause"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

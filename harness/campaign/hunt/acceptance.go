@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/hunt/internal/lookalike"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/durable"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

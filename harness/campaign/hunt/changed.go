@@ -12,10 +12,10 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/answers"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // changedAnswer is one that a change gives, and its base doesn't. That isn't a violation, because a fix changes answers, too.

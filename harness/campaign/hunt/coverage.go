@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/excuse"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 

@@ -16,10 +16,10 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // crashesAfter is a bug that crashes a member with the same last words after any of some faults.

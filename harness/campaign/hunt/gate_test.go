@@ -18,12 +18,12 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 const baseBinary = "old"

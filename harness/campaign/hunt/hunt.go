@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -19,10 +18,11 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/answers"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // Options say what to hunt in, and where to keep the results. Space and Store are required.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // What has become of a finding.

@@ -3,11 +3,11 @@ package hunt
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )

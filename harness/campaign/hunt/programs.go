@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/answers"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"

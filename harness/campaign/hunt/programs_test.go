@@ -18,11 +18,11 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 // quirky is a cluster of memkv with a quirk that no member has alone, so that only another run can show it.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // testdata/without-identities has a hunt of release 0.2.0, which only stored titles. Its findings are listed, and new runs are matched with them.

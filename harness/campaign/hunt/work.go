@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // nextOf returns the next job of a finding's study, or false if it has none now.

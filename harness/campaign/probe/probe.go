@@ -11,9 +11,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports"

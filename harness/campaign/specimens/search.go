@@ -9,10 +9,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

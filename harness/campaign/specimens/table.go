@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 )
 
 // WriteBugs writes a row for each known bug, with the releases that have it and those that fix it.

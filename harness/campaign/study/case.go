@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -14,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/reports/cause"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/explain"
@@ -14,10 +13,11 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
 	"github.com/whitewater-kv/whitewater/harness/campaign/regression"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
 )
 
 const (

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )

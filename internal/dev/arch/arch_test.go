@@ -25,7 +25,7 @@ func TestTeeth(t *testing.T) {
 		{"import up", "checker/x.go", `import "` + Module + `harness"`, "checker imports harness, which is not below it"},
 		{"a real driver in the harness", "harness/x.go", `import "` + Module + `cluster/etcd"`, "harness imports cluster/etcd, which is not below it"},
 		{"a checker with a server", "checker/x.go", `import "go.etcd.io/etcd/server/v3/wal"`, "only cluster/etcd/member may"},
-		{"a second door", "store/x.go", `import "go.yaml.in/yaml/v3"`, "only scenarios may"},
+		{"a second door", "store/x.go", `import "go.yaml.in/yaml/v3"`, "only scenarios, internal/findings/accepted may"},
 		{"no door", "store/x.go", `import "example.com/new"`, "which has no door"},
 		{"a package of no layer", "left/x.go", ``, "package left is not in the import table"},
 		{"the ground floor", "history/x.go", `import "` + Module + `internal/seed"`, "history imports internal/seed"},

@@ -29,19 +29,20 @@ var layers = []layer{
 		{dir: "serve", imports: "history checker reports store internal/text"},
 	}},
 	{"runs", []part{
-		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/fit internal/machine " +
-			"internal/program internal/records internal/search internal/seed internal/simulation internal/source internal/stores internal/text"},
+		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
+			"internal/machine internal/program internal/records internal/search internal/seed internal/simulation internal/source internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
 		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
 			"internal/program internal/text"},
-		{dir: "scenarios", imports: "history cluster checker/known checker/symptom internal/stores internal/program internal/text"},
-		{dir: "reports", imports: "history checker internal/capability internal/machine/delay internal/machine/sleep internal/machine/valuetrace " +
-			"internal/program internal/records internal/search/blame internal/search/figures internal/seed internal/simulation internal/stores/traits " +
-			"internal/text"},
-		{dir: "checker", imports: "history internal/program internal/records internal/simulation internal/stores/listable internal/stores/traits " +
-			"internal/text"},
+		{dir: "scenarios", imports: "history cluster internal/program internal/stores internal/text"},
+		{dir: "reports", imports: "history checker internal/capability internal/findings internal/machine/delay internal/machine/sleep " +
+			"internal/machine/valuetrace internal/program internal/records internal/search/blame internal/search/figures internal/seed internal/simulation " +
+			"internal/stores/traits internal/text"},
+		{dir: "checker", imports: "history internal/findings internal/program internal/records internal/simulation internal/stores/listable " +
+			"internal/stores/traits internal/text"},
 		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
+		{dir: "internal/findings", imports: "history checker internal/records internal/stores/traits internal/text"},
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
 		{dir: "internal/search", imports: "history nemesis internal/text"},
 		{dir: "cluster/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
@@ -144,7 +145,7 @@ var doors = map[string][]string{
 	"k8s.io":                            {"cluster/kube"},
 	"github.com/hanwen/go-fuse":         {"internal/machine/disk"},
 	"github.com/klauspost/compress":     {"store", "internal/stores/compose"},
-	"go.yaml.in/yaml":                   {"scenarios"},
+	"go.yaml.in/yaml":                   {"scenarios", "internal/findings/accepted"},
 	"github.com/spf13":                  {"cmd/whitewater"},
 	"golang.org/x/term":                 {"reports", "cmd/whitewater"},
 	"golang.org/x/sys":                  {"internal/machine/procs", "internal/machine/links", "internal/machine/container", "internal/simulation/tracer", "cluster/etcd", "cmd/whitewater"},

@@ -28,11 +28,11 @@ func values(s *source) (found []string) {
 			if copies.searched(n) {
 				found = append(found, s.at(n.Pos(), "a check reads the text of an error: compare it with a class that package history declares"))
 			}
-			if takesBack(n) && s.dir != "checker/excuse" && s.path != "checker/ambiguous.go" {
+			if takesBack(n) && s.dir != "internal/findings/excuse" && s.path != "checker/ambiguous.go" {
 				found = append(found, s.at(n.Pos(), "a violation is taken back without the table of excuses: use excuse.TakeBack"))
 			}
 			if spellsKind(n) {
-				found = append(found, s.at(n.Pos(), "a kind of finding is spelled out: declare it in checker/internal/broken"))
+				found = append(found, s.at(n.Pos(), "a kind of finding is spelled out: declare it in internal/findings/broken"))
 			}
 		}
 	}

@@ -4,11 +4,11 @@ import (
 	"math"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/lab"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

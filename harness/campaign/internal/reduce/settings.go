@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/harness/campaign/settings"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/durable"
 	"github.com/whitewater-kv/whitewater/internal/search/ddmin"
 	"github.com/whitewater-kv/whitewater/internal/text/units"

@@ -7,8 +7,8 @@ import (
 	"path"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/store"

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
-	"github.com/whitewater-kv/whitewater/scenarios/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

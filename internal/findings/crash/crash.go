@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // recorded is a line of testdata/runs.jsonl: what a hunt knew about a real run with one of the bugs. Its scenario is there

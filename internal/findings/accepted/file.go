@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
-	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 

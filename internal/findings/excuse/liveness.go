@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
-	"github.com/whitewater-kv/whitewater/checker/internal/doubt"
-	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/doubt"
+	"github.com/whitewater-kv/whitewater/internal/findings/shortage"
 )
 
 // The excuses for members that serve nothing for which checks plead.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
 // A circumstance is something that a run had, in words that need no knowledge of Whitewater. Titles and accepted findings are made of them,

@@ -1,6 +1,6 @@
 package known
 
-import "github.com/whitewater-kv/whitewater/checker/internal/broken"
+import "github.com/whitewater-kv/whitewater/internal/findings/broken"
 
 // All lists the bugs that Whitewater has found in released versions: first those in etcd's issues and advisories, and then the others of
 // docs/FOUND.md. Affected releases are those that etcd's changelogs and issues name.
@@ -201,7 +201,7 @@ var All = []Bug{
 	},
 
 	// Only hunts recognize the following bugs. A bug has no form if its runs can't be told from those of a new bug. Each form needs a real
-	// run in scenarios/accepted/testdata/runs.jsonl, and a near miss in the test that reads it.
+	// run in internal/findings/accepted/testdata/runs.jsonl, and a near miss in the test that reads it.
 	{Section: "a-received-database-that-loses-its-name", Forms: []Form{{
 		Title: "A member silently loses keys, because its old database is back", Since: "3.5",
 		Symptoms:    []string{"data: durable: members differ", "crash: *found data inconsistency with peers"},

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // Each story changes one thing about a known bug's run. That makes it the nearest other bug, which the entry must not cover.
@@ -58,7 +58,7 @@ func TestBuiltInEntriesAreNarrow(t *testing.T) {
 }
 
 func TestBuiltInEntriesLeadToTheirBugs(t *testing.T) {
-	page, err := os.ReadFile("../../docs/FOUND.md")
+	page, err := os.ReadFile("../../../docs/FOUND.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,8 @@ package symptom
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/known"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/internal/findings/known"
 )
 
 // Identity is what went wrong, in terms that are stored and so never change between releases, as the words of a title may.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/crash"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/crash"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/symptom"
+	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 )
 
 // Entry is one accepted finding. All fields from Store on limit the runs that it covers.

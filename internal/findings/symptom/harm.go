@@ -3,7 +3,7 @@ package symptom
 import (
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/internal/broken"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/crash"
-	"github.com/whitewater-kv/whitewater/checker/shortage"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/crash"
+	"github.com/whitewater-kv/whitewater/internal/findings/shortage"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
