@@ -21,7 +21,6 @@ import "embed"
 //go:embed checker/linearizable/component/*[^t].go checker/linearizable/component/component.go checker/linearizable/component/content.go checker/linearizable/component/restrict.go checker/linearizable/component/split.go
 //go:embed checker/lists/*[^t].go
 //go:embed checker/locks/*[^t].go
-//go:embed checker/model/*[^t].go
 //go:embed checker/objects/*[^t].go checker/objects/set.go
 //go:embed checker/powercuts/*[^t].go checker/powercuts/nostart.go
 //go:embed checker/programs/*[^t].go
@@ -108,6 +107,7 @@ import "embed"
 //go:embed internal/machine/valuetrace/*[^t].go
 //go:embed internal/machine/winddown/*[^t].go
 //go:embed internal/machine/writelog/*[^t].go
+//go:embed internal/model/*[^t].go
 //go:embed internal/program/*[^t].go
 //go:embed internal/program/play/*[^t].go
 //go:embed internal/program/rpc/*[^t].go

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 // FuzzHistories feeds every checker whatever parses as a history: none may panic, or find a bug in itself.

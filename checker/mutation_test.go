@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 // Every planted violation is caught by the checkers that should, and by no others than may; before it was planted,

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 // Forgetting raises no false alarm, and leaves nothing undecided.

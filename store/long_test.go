@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/generate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/model"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // leave ends a step, and forgets the revisions up to one. Of each key, it keeps what the key was at that revision.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/check"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // pastReads judges reads of a past state: serializable reads, which a member answers from what it has, and reads

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // version identifies a value of a key, or an element of a list. It consists of hashes, because values can be large.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/internal/registers"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // excerpt keeps the last operations on a register before some time, in bounded memory. It only leaves out or weakens operations in ways that

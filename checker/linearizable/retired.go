@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // searchRetired searches the wanted keys of a long history, and those that requests join with them. It takes a few keys at a time, as the

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // life is one existence of a key: from the revision that created it to the one that deleted it.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 // Replays are compared in the span that both cover: what one lacks before or after it is no difference.

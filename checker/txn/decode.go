@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Prefixes of the keys that are judged.

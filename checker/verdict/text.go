@@ -1,7 +1,7 @@
 package verdict
 
 import (
-	"github.com/whitewater-kv/whitewater/checker/model"
+	"github.com/whitewater-kv/whitewater/internal/model"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"regexp"
 )

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // addFacts gives each counterexample what the trace of the run's values says about it.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Registers gathers the operations of a history by key. Whenever they outgrow the budget, it gives up half of the keys.

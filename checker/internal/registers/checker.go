@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Checker checks all keys of a history. It is for one goroutine.

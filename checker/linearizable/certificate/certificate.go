@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/broken"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Step is an operation at its place in the order, or a revision that no client made: the end of a lease, a lock's key, or a key that no

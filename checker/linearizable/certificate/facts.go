@@ -3,8 +3,8 @@ package certificate
 import (
 	"fmt"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // fact is what is known of a revision that no answer claims: the changes that were seen. Of a key that was put and deleted, it has both once.

@@ -9,8 +9,8 @@ import (
 	"sort"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Order brings operations into the order of the store's revisions, and replays them. All that etcd's revisions mean is decided here. It

@@ -1,8 +1,8 @@
 package certificate
 
 import (
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // past is the way back from a store's present content to that of its latest revisions.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Rules say what a store's answers contain and which keys belong to its clients. Requests and answers show it: those of a whole

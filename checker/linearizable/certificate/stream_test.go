@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 // journal is a history as a recorder drains it, now and then: in the order of time, but for what a drain finds a little

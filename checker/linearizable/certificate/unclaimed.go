@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // unclaimed carries out a revision that no answer has, but of which a change was seen. The store itself, another client, or an operation

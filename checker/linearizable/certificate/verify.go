@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Verifier checks a certificate against the history: every operation that was answered is in the order once, one of unknown

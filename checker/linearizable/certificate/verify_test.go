@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 func certified(t *testing.T, o generate.Options) (*history.History, []certificate.Step) {

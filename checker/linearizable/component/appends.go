@@ -6,8 +6,8 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Appends knows, by key, what appends found and left, from the texts that were read.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // What an append found and left is known from a text that was read, from its own answer, or not at all.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // OpsLimit is the most operations of one component that are searched, because the search recurses once for each.

@@ -3,8 +3,8 @@ package component
 import (
 	"fmt"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // content is what a component's keys hold: a model.View that changes in place and can go back. Its hash changes with it.

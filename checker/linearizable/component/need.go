@@ -3,8 +3,8 @@ package component
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // absent stands for a key that doesn't exist, and anything for any state of a key.

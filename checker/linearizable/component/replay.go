@@ -5,9 +5,9 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // replay is a store that only goes forward. It shares nothing with the search but the model.

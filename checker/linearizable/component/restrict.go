@@ -3,8 +3,8 @@ package component
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Operations are restricted to what they say of a part's keys. Every restriction keeps a legal history legal. Compares with other keys or

@@ -6,9 +6,9 @@ import (
 	"sort"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Shrink returns few operations of the part that are still illegal. Every step keeps a legal history legal, so that the

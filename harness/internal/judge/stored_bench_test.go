@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

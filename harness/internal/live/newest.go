@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // NewestWrites has those writes of each key that no acknowledged write has certainly replaced. It only decides how long final reads wait:

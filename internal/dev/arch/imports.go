@@ -30,19 +30,20 @@ var layers = []layer{
 	}},
 	{"runs", []part{
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
-			"internal/machine internal/program internal/records internal/search internal/seed internal/simulation internal/source internal/stores internal/text"},
+			"internal/machine internal/model internal/program internal/records internal/search internal/seed internal/simulation internal/source " +
+			"internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
 		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
 			"internal/program internal/text"},
 		{dir: "scenarios", imports: "history cluster internal/program internal/stores internal/text"},
 		{dir: "reports", imports: "history checker internal/capability internal/findings internal/machine/delay internal/machine/sleep " +
-			"internal/machine/valuetrace internal/program internal/records internal/search/blame internal/search/figures internal/seed internal/simulation " +
-			"internal/stores/traits internal/text"},
-		{dir: "checker", imports: "history internal/findings internal/program internal/records internal/simulation internal/stores/listable " +
+			"internal/machine/valuetrace internal/model internal/program internal/records internal/search/blame internal/search/figures internal/seed " +
+			"internal/simulation internal/stores/traits internal/text"},
+		{dir: "checker", imports: "history internal/findings internal/model internal/program internal/records internal/simulation internal/stores/listable " +
 			"internal/stores/traits internal/text"},
 		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
-		{dir: "internal/findings", imports: "history checker internal/records internal/stores/traits internal/text"},
+		{dir: "internal/findings", imports: "history checker internal/model internal/records internal/stores/traits internal/text"},
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
 		{dir: "internal/search", imports: "history nemesis internal/text"},
 		{dir: "cluster/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
@@ -70,6 +71,7 @@ var layers = []layer{
 		{dir: "internal/capability", imports: "history"},
 	}},
 	{"the record", []part{
+		{dir: "internal/model", imports: "history internal/seed"},
 		{dir: "internal/records", imports: "history internal/text"},
 		{dir: "history", imports: "internal/stores/traits"},
 		{dir: "internal/stores/traits", imports: "internal/text/yamlfile"},
@@ -125,7 +127,7 @@ var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube",
 // folder. The longest matching name applies.
 var doors = map[string][]string{
 	"github.com/anishathalye/porcupine": {"checker"},
-	"github.com/google/btree":           {"checker/model"},
+	"github.com/google/btree":           {"internal/model"},
 	"go.etcd.io/etcd/client":            {"cluster/etcd"},
 	"go.etcd.io/etcd/api":               {"cluster/etcd"},
 	"go.etcd.io/etcd/server":            {"cluster/etcd/member"},

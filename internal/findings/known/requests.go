@@ -1,9 +1,9 @@
 package known
 
 import (
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Requests keeps the first operation of each kind that a bug needs, of a history that is read in pieces. The zero value has none.

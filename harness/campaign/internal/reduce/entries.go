@@ -6,10 +6,10 @@ import (
 	"sort"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // entry is a request or a watch of a run, as a line of a list. Its revisions are still those of that run.

@@ -3,8 +3,8 @@
 package sequential
 
 import (
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // Store is a correct store in which no lease expires.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
 // A history whose last operation is wrong in one way each, and what is said of it.

@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
-	"github.com/whitewater-kv/whitewater/checker/model"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 // Carrying requests out in place, and with the changes of several on top of an older store, answers the same.

@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/generate"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
 var rich = generate.Options{Ops: 300, Clients: 5, Keys: 4, Nodes: 3, Mix: generate.Everything(), Unknown: 0.1, Fail: 0.05, Past: 0.3,
