@@ -41,7 +41,7 @@ bench:
 OPS ?= 1000000
 bench-checker:
 	{ WHITEWATER_BENCH_OPS=$(OPS) go test -run '^$$' -bench 'Checkers|Others|Judge' -benchtime 1x -timeout 0 ./checker; \
-	go test -run '^$$' -bench Check -benchtime 1x -timeout 0 ./checker/txn; } | tee /dev/stderr | awk -f checker/testdata/rows.awk
+	go test -run '^$$' -bench Check -benchtime 1x -timeout 0 ./checker/internal/txn; } | tee /dev/stderr | awk -f checker/testdata/rows.awk
 
 # Figures about exact replays and simulated searches. They take hours; call it again to go on.
 simulation-figures:

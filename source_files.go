@@ -6,28 +6,28 @@ import "embed"
 
 //go:embed all:internal/simulation/overlay/_count all:internal/simulation/overlay/_std internal/simulation/overlay/*[^t].go internal/simulation/overlay/count.go internal/simulation/overlay/wire/address.go internal/simulation/overlay/wire/own.go internal/simulation/overlay/wire/timing.go internal/simulation/overlay/wire/wire.go
 //go:embed checker/*[^t].go checker/anomalies_list.go checker/lost.go
-//go:embed checker/assertions/*[^t].go
-//go:embed checker/auth/*[^t].go
 //go:embed checker/check/*[^t].go checker/check/chronicle_forget.go
-//go:embed checker/client/*[^t].go checker/client/client.go
-//go:embed checker/health/*[^t].go
+//go:embed checker/internal/assertions/*[^t].go
+//go:embed checker/internal/auth/*[^t].go
+//go:embed checker/internal/client/*[^t].go checker/internal/client/client.go
+//go:embed checker/internal/health/*[^t].go
+//go:embed checker/internal/keys/*[^t].go
+//go:embed checker/internal/leaks/*[^t].go
+//go:embed checker/internal/leases/*[^t].go checker/internal/leases/doubt.go
+//go:embed checker/internal/linearizable/*[^t].go checker/internal/linearizable/excerpt.go
+//go:embed checker/internal/linearizable/certificate/*[^t].go checker/internal/linearizable/certificate/keyset.go checker/internal/linearizable/certificate/past.go
+//go:embed checker/internal/linearizable/component/*[^t].go checker/internal/linearizable/component/component.go checker/internal/linearizable/component/content.go checker/internal/linearizable/component/restrict.go checker/internal/linearizable/component/split.go
+//go:embed checker/internal/lists/*[^t].go
+//go:embed checker/internal/locks/*[^t].go
+//go:embed checker/internal/objects/*[^t].go checker/internal/objects/set.go
 //go:embed checker/internal/opinion/*[^t].go
+//go:embed checker/internal/powercuts/*[^t].go checker/internal/powercuts/nostart.go
+//go:embed checker/internal/programs/*[^t].go
+//go:embed checker/internal/raft/*[^t].go checker/internal/raft/raft.go
 //go:embed checker/internal/registers/*[^t].go
-//go:embed checker/keys/*[^t].go
-//go:embed checker/leaks/*[^t].go
-//go:embed checker/leases/*[^t].go checker/leases/doubt.go
-//go:embed checker/linearizable/*[^t].go checker/linearizable/excerpt.go
-//go:embed checker/linearizable/certificate/*[^t].go checker/linearizable/certificate/keyset.go checker/linearizable/certificate/past.go
-//go:embed checker/linearizable/component/*[^t].go checker/linearizable/component/component.go checker/linearizable/component/content.go checker/linearizable/component/restrict.go checker/linearizable/component/split.go
-//go:embed checker/lists/*[^t].go
-//go:embed checker/locks/*[^t].go
-//go:embed checker/objects/*[^t].go checker/objects/set.go
-//go:embed checker/powercuts/*[^t].go checker/powercuts/nostart.go
-//go:embed checker/programs/*[^t].go
-//go:embed checker/raft/*[^t].go checker/raft/raft.go
-//go:embed checker/txn/*[^t].go checker/txn/direct.go
+//go:embed checker/internal/txn/*[^t].go checker/internal/txn/direct.go
+//go:embed checker/internal/watches/*[^t].go checker/internal/watches/report.go checker/internal/watches/silent.go
 //go:embed checker/verdict/*[^t].go checker/verdict/context.go checker/verdict/result.go checker/verdict/text.go checker/verdict/verdict.go
-//go:embed checker/watches/*[^t].go checker/watches/report.go checker/watches/silent.go
 //go:embed cluster/*[^t].go cluster/host.go
 //go:embed cluster/clients/*[^t].go cluster/clients/client.go
 //go:embed cluster/clients/program/*[^t].go

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker/internal/health"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

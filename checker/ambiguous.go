@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/client"
+	"github.com/whitewater-kv/whitewater/checker/internal/client"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

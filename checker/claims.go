@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/client"
-	"github.com/whitewater-kv/whitewater/checker/keys"
+	"github.com/whitewater-kv/whitewater/checker/internal/client"
+	"github.com/whitewater-kv/whitewater/checker/internal/keys"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/client"
+	"github.com/whitewater-kv/whitewater/checker/internal/client"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

@@ -3,15 +3,15 @@ package checker
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/assertions"
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/client"
-	"github.com/whitewater-kv/whitewater/checker/health"
-	"github.com/whitewater-kv/whitewater/checker/keys"
-	"github.com/whitewater-kv/whitewater/checker/leaks"
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
-	"github.com/whitewater-kv/whitewater/checker/lists"
-	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker/internal/assertions"
+	"github.com/whitewater-kv/whitewater/checker/internal/client"
+	"github.com/whitewater-kv/whitewater/checker/internal/health"
+	"github.com/whitewater-kv/whitewater/checker/internal/keys"
+	"github.com/whitewater-kv/whitewater/checker/internal/leaks"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/internal/lists"
+	"github.com/whitewater-kv/whitewater/checker/internal/powercuts"
 )
 
 func TestLinearizable(t *testing.T) { runCases(t, "linearizable", linearizable.Check) }

@@ -12,7 +12,7 @@
 //
 // # Memory
 //
-// "go test ./checker/txn -run '^$' -bench Check" measures the memory that the check "transactions" needs.
+// "go test ./checker/internal/txn -run '^$' -bench Check" measures the memory that the check "transactions" needs.
 //
 // # Adding a check
 //

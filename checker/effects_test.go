@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/leases"
+	"github.com/whitewater-kv/whitewater/checker/internal/leases"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

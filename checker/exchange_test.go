@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/model/generate"

@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker/internal/health"
 )
 
 func TestExits(t *testing.T) { runCases(t, "crashes/exits", health.Crashes) }

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/component"
 	"github.com/whitewater-kv/whitewater/checker/internal/opinion"
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
-	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/locks"
+	"github.com/whitewater-kv/whitewater/checker/internal/locks"
 )
 
 func TestLock(t *testing.T) { runCases(t, "lock", check.Alone(locks.Locks)) }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/objects"
+	"github.com/whitewater-kv/whitewater/checker/internal/objects"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

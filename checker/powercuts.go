@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/powercuts"
+	"github.com/whitewater-kv/whitewater/checker/internal/powercuts"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/keys"
-	"github.com/whitewater-kv/whitewater/checker/raft"
+	"github.com/whitewater-kv/whitewater/checker/internal/keys"
+	"github.com/whitewater-kv/whitewater/checker/internal/raft"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
-	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/component"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/model/generate"

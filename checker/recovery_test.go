@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
+	"github.com/whitewater-kv/whitewater/checker/internal/health"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

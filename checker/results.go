@@ -3,9 +3,9 @@ package checker
 import (
 	"cmp"
 
-	"github.com/whitewater-kv/whitewater/checker/health"
-	"github.com/whitewater-kv/whitewater/checker/programs"
-	"github.com/whitewater-kv/whitewater/checker/txn"
+	"github.com/whitewater-kv/whitewater/checker/internal/health"
+	"github.com/whitewater-kv/whitewater/checker/internal/programs"
+	"github.com/whitewater-kv/whitewater/checker/internal/txn"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/shortage"

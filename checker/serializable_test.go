@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/checker/check"
-	"github.com/whitewater-kv/whitewater/checker/keys"
+	"github.com/whitewater-kv/whitewater/checker/internal/keys"
 )
 
 func TestSerializable(t *testing.T) { runCases(t, "serializable", check.Alone(keys.Serializable)) }

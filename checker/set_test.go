@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/objects"
+	"github.com/whitewater-kv/whitewater/checker/internal/objects"
 )
 
 func TestSet(t *testing.T) { runCases(t, "set", objects.Sets) }

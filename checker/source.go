@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )

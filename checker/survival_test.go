@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/checker/keys"
+	"github.com/whitewater-kv/whitewater/checker/internal/keys"
 )
 
 func TestSurvival(t *testing.T) { runCases(t, "survival", keys.Survival) }

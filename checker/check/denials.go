@@ -3,7 +3,7 @@ package check
 import (
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/history"
 )
 

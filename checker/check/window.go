@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable"
-	"github.com/whitewater-kv/whitewater/checker/linearizable/certificate"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/component"
 )
 
 // state is the value of a register. The zero value stands for the initial one of a part.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/component"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )

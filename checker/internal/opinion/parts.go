@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/checker/linearizable/component"
+	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/component"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 )
 

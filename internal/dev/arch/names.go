@@ -45,7 +45,7 @@ var catalogs = []catalog{
 var mayCompareNames = map[string]string{
 	"history/older.go":                         "it reads stored runs, which have no traits or effects",
 	"history/history.go":                       "stored runs have the name of the edges workload among their unusual operations",
-	"checker/health/isolation.go":              "stored faults have no effect that tells a partition from the loss of all packets",
+	"checker/internal/health/isolation.go":     "stored faults have no effect that tells a partition from the loss of all packets",
 	"harness/campaign/internal/reduce/case.go": "a step of the script stands for a field of the scenario",
 	"scenarios/sites.go":                       "a partition of a site is part of the file format, and scenarios can't import nemesis",
 	"scenarios/upgrades.go":                    "the order of upgrades and downgrades is part of the file format, too",
