@@ -115,6 +115,19 @@ import "embed"
 //go:embed internal/records/moments/*[^t].go
 //go:embed internal/records/problems/*[^t].go
 //go:embed internal/records/traffic/*[^t].go
+//go:embed internal/reporting/bounds/*[^t].go
+//go:embed internal/reporting/cause/*[^t].go internal/reporting/cause/text.go
+//go:embed internal/reporting/ci/*[^t].go internal/reporting/ci/junit.go
+//go:embed internal/reporting/compare/*[^t].go internal/reporting/compare/doubt.go internal/reporting/compare/junit.go internal/reporting/compare/text.go
+//go:embed internal/reporting/html/*[^t].go internal/reporting/html/asset.go internal/reporting/html/assets
+//go:embed internal/reporting/html/chinese/*.txt internal/reporting/html/chinese/*[^t].go
+//go:embed internal/reporting/junit/junit.go
+//go:embed internal/reporting/metrics/*[^t].go
+//go:embed internal/reporting/pick/*[^t].go
+//go:embed internal/reporting/plots/*[^t].go internal/reporting/plots/plot.go internal/reporting/plots/throughput.go
+//go:embed internal/reporting/result/*[^t].go internal/reporting/result/chart.go internal/reporting/result/result.go
+//go:embed internal/reporting/story/*[^t].go internal/reporting/story/text.go
+//go:embed internal/reporting/terminal/*[^t].go internal/reporting/terminal/result.go
 //go:embed internal/search/blame/*[^t].go internal/search/blame/count.go
 //go:embed internal/search/figures/*[^t].go
 //go:embed internal/search/storm/*[^t].go
@@ -156,23 +169,10 @@ import "embed"
 //go:embed internal/text/yamlfile/*[^t].go
 //go:embed nemesis/*[^t].go nemesis/amount.go nemesis/burst.go nemesis/checkpoint.go nemesis/event.go nemesis/interrupt.go nemesis/limit.go nemesis/logevent.go nemesis/raftevent.go nemesis/repeat.go nemesis/request.go nemesis/restart.go nemesis/script.go nemesis/stepevent.go nemesis/target.go
 //go:embed reports/*[^t].go reports/exit.go
-//go:embed reports/cause/*[^t].go reports/cause/text.go
-//go:embed reports/ci/*[^t].go reports/ci/junit.go
 //go:embed reports/claims/*[^t].go reports/claims/exact.go
-//go:embed reports/compare/*[^t].go reports/compare/doubt.go reports/compare/junit.go reports/compare/text.go
-//go:embed reports/html/*[^t].go reports/html/asset.go reports/html/assets
-//go:embed reports/html/chinese/*.txt reports/html/chinese/*[^t].go
-//go:embed reports/internal/bounds/*[^t].go
 //go:embed reports/internal/demand/*[^t].go reports/internal/demand/request.go
-//go:embed reports/internal/junit/junit.go
-//go:embed reports/internal/pick/*[^t].go
-//go:embed reports/internal/result/*[^t].go reports/internal/result/chart.go reports/internal/result/result.go
 //go:embed reports/latency/*[^t].go reports/latency/part.go
-//go:embed reports/metrics/*[^t].go
-//go:embed reports/plots/*[^t].go reports/plots/plot.go reports/plots/throughput.go
-//go:embed reports/story/*[^t].go reports/story/text.go
 //go:embed reports/summary/*[^t].go reports/summary/exit.go reports/summary/fault.go reports/summary/impact.go reports/summary/next.go reports/summary/outageverdict.go reports/summary/trust.go reports/summary/verdict.go
-//go:embed reports/terminal/*[^t].go reports/terminal/result.go
 //go:embed scenarios/*[^t].go scenarios/builtin/*.yaml scenarios/claims/*.yaml scenarios/repeat.go scenarios/set.go scenarios/target.go
 //go:embed store/*[^t].go store/adopt.go store/intact.go store/list.go
 //go:embed workloads/*[^t].go workloads/set.go

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
-	"github.com/whitewater-kv/whitewater/reports/html/chinese"
+	"github.com/whitewater-kv/whitewater/internal/reporting/html/chinese"
 )
 
 // hasTitle reports whether a check's kind of finding is in the list of anomalies. If the name is not that of a check, any check will do.
@@ -53,7 +53,7 @@ func TestEveryKindHasATitle(t *testing.T) {
 func TestEveryTitleIsTranslated(t *testing.T) {
 	for _, a := range anomalies {
 		if _, ok := chinese.Translate(a.Title); !ok {
-			t.Errorf("no translation in reports/html/chinese/anomalies.txt: %q", a.Title)
+			t.Errorf("no translation in internal/reporting/html/chinese/anomalies.txt: %q", a.Title)
 		}
 	}
 }

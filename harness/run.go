@@ -15,7 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/internal/machine/winddown"
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

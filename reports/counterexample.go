@@ -9,9 +9,9 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/reporting/plots"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
-	"github.com/whitewater-kv/whitewater/reports/plots"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 

@@ -9,14 +9,14 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/reports/ci"
-	"github.com/whitewater-kv/whitewater/reports/html"
+	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
+	"github.com/whitewater-kv/whitewater/internal/reporting/html"
+	"github.com/whitewater-kv/whitewater/internal/reporting/metrics"
+	"github.com/whitewater-kv/whitewater/internal/reporting/plots"
+	"github.com/whitewater-kv/whitewater/internal/reporting/story"
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/reports/latency"
-	"github.com/whitewater-kv/whitewater/reports/metrics"
-	"github.com/whitewater-kv/whitewater/reports/plots"
-	"github.com/whitewater-kv/whitewater/reports/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
 // Summary is all that a report shows.

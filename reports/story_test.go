@@ -16,10 +16,10 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/records/traffic"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/html"
+	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/cause"
-	"github.com/whitewater-kv/whitewater/reports/html"
-	"github.com/whitewater-kv/whitewater/reports/story"
 )
 
 const (

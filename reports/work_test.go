@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/dev/example"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/internal/example"
 )
 
 // Each format has the work that a simulation has counted, and none of its rates or latencies.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/serve"
+	"github.com/whitewater-kv/whitewater/internal/reporting/serve"
 )
 
 func serveCommand(a *app) *cobra.Command {

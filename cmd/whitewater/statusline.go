@@ -3,8 +3,8 @@ package main
 import (
 	"cmp"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/internal/text/statusline"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
 // statusLine returns the line of progress for a command with many runs.

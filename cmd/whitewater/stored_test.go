@@ -14,9 +14,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/serve"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
-	"github.com/whitewater-kv/whitewater/serve"
 	"github.com/whitewater-kv/whitewater/store"
 )
 

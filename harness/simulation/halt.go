@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
-	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // Halt stops a simulation at a moment. The run stays the same.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
-	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // note is a record of a simulation's trace, with the process that has written it.

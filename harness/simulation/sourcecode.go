@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/simulation/counting"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
 	"github.com/whitewater-kv/whitewater/internal/source/gomod"
-	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // sourceCode finds the source files of a program. Its binary names them by their module: "go.etcd.io/raft/v3@v3.6.0/node.go".

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/reporting/bounds"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
-	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 )
 
 // proveByErrors bounds a figure about speed by the store's errors. A rejected operation has no latency, but it wasn't served within any

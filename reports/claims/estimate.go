@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/bounds"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
-	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 

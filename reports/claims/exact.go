@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
+	"github.com/whitewater-kv/whitewater/internal/reporting/bounds"
 )
 
 // checks measures whether any of the claim's checks has failed, as 0 or 1. Such a claim has no sign, and the limit 0.

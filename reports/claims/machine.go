@@ -7,8 +7,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
+	"github.com/whitewater-kv/whitewater/internal/reporting/bounds"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
-	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 

@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/bounds"
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
-	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 

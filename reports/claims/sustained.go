@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/bounds"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
-	"github.com/whitewater-kv/whitewater/reports/internal/bounds"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/reports/internal/example"
+	"github.com/whitewater-kv/whitewater/internal/dev/example"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 

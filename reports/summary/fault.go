@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/reporting/pick"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/internal/pick"
 )
 
 // Fault is a fault as carried out, and what it took to recover from it. A negative time was not reached before the load ended.

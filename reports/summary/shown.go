@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/reports/internal/pick"
+	"github.com/whitewater-kv/whitewater/internal/reporting/pick"
 )
 
 // Shown are the operations to show if there is only room for some: those that the finding names, and the nearest to the accused one.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
-	"github.com/whitewater-kv/whitewater/reports/story"
+	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 )
 
 // tell makes the stories of a run that was simulated or had a storm, and the timeline of the symptom that its report is about.

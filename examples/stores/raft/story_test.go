@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater"
-	"github.com/whitewater-kv/whitewater/reports/story"
+	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

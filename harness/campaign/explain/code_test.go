@@ -10,8 +10,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
-	"github.com/whitewater-kv/whitewater/reports/cause"
 )
 
 // codeOfStore returns a program whose functions each have two blocks.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 )
 
 // What the experiments try, and what claims show, of the members that died.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 )
 
 // mostParts is how many requests and faults a scenario may have so that each is left out in turn.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 )
 
 // curve is the search for the point of no return. Its runs repeat a violation up to a moment, and go on without any disturbance. Those that

@@ -10,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/experiment"
 	"github.com/whitewater-kv/whitewater/harness/campaign/internal/reduce"
 	"github.com/whitewater-kv/whitewater/harness/campaign/probe"
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 )
 
 // timing is what experiments have shown about the timing that a violation needs.

@@ -9,7 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign/study"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
-	"github.com/whitewater-kv/whitewater/reports/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 )
 
 func TestFindingsAreShownAndThenExplained(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
-	"github.com/whitewater-kv/whitewater/reports/ci"
 )
 
 // This file has the result of a hunt that judges a change, for those who review that change.

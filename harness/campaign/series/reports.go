@@ -12,14 +12,14 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
+	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
+	"github.com/whitewater-kv/whitewater/internal/reporting/html"
+	"github.com/whitewater-kv/whitewater/internal/reporting/metrics"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/ci"
-	"github.com/whitewater-kv/whitewater/reports/compare"
-	"github.com/whitewater-kv/whitewater/reports/html"
-	"github.com/whitewater-kv/whitewater/reports/metrics"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 )
 
 // A wait is first shown after firstNotice, and then at intervals of nextNotice.

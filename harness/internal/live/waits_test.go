@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 )
 
 func TestOnlyLongUnexplainedWaitsAreShown(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
 )
 
 // recentSeconds is how many seconds of throughput a snapshot shows.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/cluster/target"
-	"github.com/whitewater-kv/whitewater/reports/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 )
 
 // Paths in a simulation.

@@ -23,23 +23,25 @@ type part struct {
 // from it.
 var layers = []layer{
 	{"entry points", []part{
-		{dir: "cmd/whitewater", extends: ".", imports: "serve examples internal/places"},
+		{dir: "cmd/whitewater", extends: ".", imports: "examples internal/places"},
 		{dir: ".", extends: "internal/runner"},
 		{dir: "internal/runner", extends: "harness"},
-		{dir: "serve", imports: "history checker reports store internal/text"},
+		{dir: "internal/reporting/serve", imports: "history reports store internal/reporting internal/text"},
 	}},
 	{"runs", []part{
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
-			"internal/machine internal/model internal/program internal/records internal/search internal/seed internal/simulation internal/source " +
-			"internal/stores internal/text"},
+			"internal/machine internal/model internal/program internal/records internal/reporting internal/search internal/seed internal/simulation " +
+			"internal/source internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
+		{dir: "internal/dev/example", extends: "reports"},
 		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
 			"internal/program internal/text"},
 		{dir: "scenarios", imports: "history cluster internal/program internal/stores internal/text"},
+		{dir: "internal/reporting", extends: "reports"},
 		{dir: "reports", imports: "history checker internal/capability internal/findings internal/machine/delay internal/machine/sleep " +
-			"internal/machine/valuetrace internal/model internal/program internal/records internal/search/blame internal/search/figures internal/seed " +
-			"internal/simulation internal/stores/traits internal/text"},
+			"internal/machine/valuetrace internal/model internal/program internal/records internal/reporting internal/search/blame internal/search/figures " +
+			"internal/seed internal/simulation internal/stores/traits internal/text"},
 		{dir: "checker", imports: "history internal/findings internal/model internal/program internal/records internal/simulation internal/stores/listable " +
 			"internal/stores/traits internal/text"},
 		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
@@ -143,13 +145,13 @@ var doors = map[string][]string{
 	"github.com/prometheus/common":      {"cluster/etcd"},
 	"golang.org/x/crypto":               {"cluster/etcd/member"},
 	"golang.org/x/mod":                  {"internal/source/gomod"},
-	"golang.org/x/perf":                 {"reports"},
+	"golang.org/x/perf":                 {"internal/reporting/compare"},
 	"k8s.io":                            {"cluster/kube"},
 	"github.com/hanwen/go-fuse":         {"internal/machine/disk"},
 	"github.com/klauspost/compress":     {"store", "internal/stores/compose"},
 	"go.yaml.in/yaml":                   {"scenarios", "internal/findings/accepted"},
 	"github.com/spf13":                  {"cmd/whitewater"},
-	"golang.org/x/term":                 {"reports", "cmd/whitewater"},
+	"golang.org/x/term":                 {"internal/reporting/terminal", "cmd/whitewater"},
 	"golang.org/x/sys":                  {"internal/machine/procs", "internal/machine/links", "internal/machine/container", "internal/simulation/tracer", "cluster/etcd", "cmd/whitewater"},
 	"golang.org/x/net":                  {"cluster/etcd"},
 	"golang.org/x/sync":                 {"cluster/etcd"},
