@@ -10,8 +10,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/bisection"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/search/bisection"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/basebuild"
-	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/internal/search/hunt"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

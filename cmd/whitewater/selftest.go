@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/selftest"
+	"github.com/whitewater-kv/whitewater/internal/search/selftest"
 )
 
 func selftestCommand(a *app) *cobra.Command {

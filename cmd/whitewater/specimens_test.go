@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/harness/campaign/specimens"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/search/specimens"
 )
 
 // The table of bugs is made from internal/findings/known, and that of searches from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes them again.

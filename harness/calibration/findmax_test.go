@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/findmax"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/search/findmax"
 	"github.com/whitewater-kv/whitewater/reports"
 )
 

@@ -10,7 +10,7 @@
 //   - Scenario and matrix files: the tests of scenarios.
 //   - The files of a run: the tests of reports.
 //   - Stored runs: every command opens the runs in cmd/whitewater/testdata/stored, which release 0.1.0 wrote.
-//   - Stored hunts: harness/campaign/hunt/testdata has a hunt that release 0.2.0 wrote.
+//   - Stored hunts: internal/search/hunt/testdata has a hunt that release 0.2.0 wrote.
 //
 // Before a release, raise the constant release in cmd/whitewater/version.go.
 package arch

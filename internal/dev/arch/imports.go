@@ -25,13 +25,14 @@ var layers = []layer{
 	{"entry points", []part{
 		{dir: "cmd/whitewater", extends: ".", imports: "examples internal/places"},
 		{dir: ".", extends: "internal/runner"},
-		{dir: "internal/runner", extends: "harness"},
+		{dir: "internal/runner", extends: "internal/search"},
 		{dir: "internal/reporting/serve", imports: "history reports store internal/reporting internal/text"},
 	}},
 	{"runs", []part{
+		{dir: "internal/search", extends: "harness"},
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
-			"internal/machine internal/model internal/program internal/records internal/reporting internal/search internal/seed internal/simulation " +
-			"internal/source internal/stores internal/text"},
+			"internal/machine internal/model internal/program internal/records internal/reporting internal/search/ddmin internal/search/storm internal/seed " +
+			"internal/simulation internal/source internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
 		{dir: "internal/dev/example", extends: "reports"},
@@ -47,7 +48,8 @@ var layers = []layer{
 		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
 		{dir: "internal/findings", imports: "history checker internal/model internal/records internal/stores/traits internal/text"},
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
-		{dir: "internal/search", imports: "history nemesis internal/text"},
+		{dir: "internal/search/ddmin", imports: "nemesis"},
+		{dir: "internal/search/storm", imports: "history nemesis internal/text"},
 		{dir: "cluster/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
 		{dir: "nemesis", imports: "history cluster internal/capability internal/machine internal/seed internal/text"},
 		{dir: "workloads", imports: "history internal/stores/listable internal/stores/traits internal/seed internal/text"},
@@ -78,7 +80,15 @@ var layers = []layer{
 		{dir: "history", imports: "internal/stores/traits"},
 		{dir: "internal/stores/traits", imports: "internal/text/yamlfile"},
 	}},
-	{"the base", []part{{dir: "cluster/levers"}, {dir: "internal/dev"}, {dir: "internal/seed"}, {dir: "internal/text"}}},
+	{"the base", []part{
+		{dir: "internal/search/bisect"},
+		{dir: "internal/search/blame", imports: "internal/text"},
+		{dir: "internal/search/figures", imports: "internal/text"},
+		{dir: "cluster/levers"},
+		{dir: "internal/dev"},
+		{dir: "internal/seed"},
+		{dir: "internal/text"},
+	}},
 }
 
 // mayImport has the directories that each part may import.
@@ -111,6 +121,7 @@ var notFor = map[string][]string{
 	"harness":                 {"cluster/etcd", "cluster/drivers", "cluster/memkv", "harness/campaign", "harness/simulation"}, // its tests need no etcd
 	"harness/simulation":      {"harness/campaign"},
 	"harness/campaign":        {"cluster/etcd/member", "cluster/drivers"},
+	"internal/search":         {"cluster/etcd/member", "cluster/drivers"},
 	"internal/runner":         {"cluster/etcd/member", "cluster/drivers", "cluster/kube", "cluster/sites"}, // Go tests link it
 	"cluster/etcd":            kindsOfMachines,
 	"cluster/target":          kindsOfMachines,

@@ -16,7 +16,7 @@ var (
 // messageReaders are the files and directories that may parse messages, with the reason.
 var messageReaders = map[string]string{
 	"internal/findings/symptom/stored.go":   "it reads hunts that were stored without identities",
-	"harness/campaign/hunt/finding.go":      "it derives a file name from a title",
+	"internal/search/hunt/finding.go":       "it derives a file name from a title",
 	"internal/reporting/terminal/result.go": "it doesn't print a sentence twice",
 	"nemesis/run.go":                        "drivers in other modules may only have the text of history.WrongChange",
 

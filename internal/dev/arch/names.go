@@ -43,16 +43,16 @@ var catalogs = []catalog{
 
 // mayCompareNames has the other files that may compare names, each with the reason.
 var mayCompareNames = map[string]string{
-	"history/older.go":                         "it reads stored runs, which have no traits or effects",
-	"history/history.go":                       "stored runs have the name of the edges workload among their unusual operations",
-	"checker/internal/health/isolation.go":     "stored faults have no effect that tells a partition from the loss of all packets",
-	"harness/campaign/internal/reduce/case.go": "a step of the script stands for a field of the scenario",
-	"scenarios/sites.go":                       "a partition of a site is part of the file format, and scenarios can't import nemesis",
-	"scenarios/upgrades.go":                    "the order of upgrades and downgrades is part of the file format, too",
-	"cmd/whitewater/benchmark.go":              "it has the subcommands of etcd's benchmark tool, some of which are named like workloads",
-	"cmd/whitewater/benchmarknotes.go":         "it has the notes on those subcommands",
-	"cmd/whitewater/list.go":                   "a built-in scenario is named like its fault",
-	"cmd/whitewater/typed.go":                  "one of the benchmark tool's subcommands ignores its arguments",
+	"history/older.go":                        "it reads stored runs, which have no traits or effects",
+	"history/history.go":                      "stored runs have the name of the edges workload among their unusual operations",
+	"checker/internal/health/isolation.go":    "stored faults have no effect that tells a partition from the loss of all packets",
+	"internal/search/internal/reduce/case.go": "a step of the script stands for a field of the scenario",
+	"scenarios/sites.go":                      "a partition of a site is part of the file format, and scenarios can't import nemesis",
+	"scenarios/upgrades.go":                   "the order of upgrades and downgrades is part of the file format, too",
+	"cmd/whitewater/benchmark.go":             "it has the subcommands of etcd's benchmark tool, some of which are named like workloads",
+	"cmd/whitewater/benchmarknotes.go":        "it has the notes on those subcommands",
+	"cmd/whitewater/list.go":                  "a built-in scenario is named like its fault",
+	"cmd/whitewater/typed.go":                 "one of the benchmark tool's subcommands ignores its arguments",
 }
 
 // names forbids branching on the name of a store, fault, or workload outside its owners. Making a step or a load with a name is fine.

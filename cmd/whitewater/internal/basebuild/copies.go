@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
 	"github.com/whitewater-kv/whitewater/scenarios"

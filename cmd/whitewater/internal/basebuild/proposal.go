@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/campaign/gate"
+	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
 	"github.com/whitewater-kv/whitewater/internal/text/outline"

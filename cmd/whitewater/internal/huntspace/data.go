@@ -3,10 +3,10 @@ package huntspace
 import (
 	"context"
 
-	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/internal/search/hunt"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster/target"
-	"github.com/whitewater-kv/whitewater/harness/campaign/hunt"
+	"github.com/whitewater-kv/whitewater/internal/search/hunt"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 )
 
