@@ -45,7 +45,6 @@ import "embed"
 //go:embed cluster/members/*[^t].go cluster/members/anyport.go cluster/members/crashlist.go cluster/members/redact.go cluster/members/script.go
 //go:embed cluster/memkv/*[^t].go cluster/memkv/bugs_rest.go cluster/memkv/raft.go
 //go:embed cluster/profile/*[^t].go
-//go:embed cluster/simulated/*[^t].go
 //go:embed cluster/target/*[^t].go cluster/target/report.go cluster/target/wait.go
 //go:embed cluster/view/*[^t].go
 //go:embed cmd/whitewater/simulated/etcd/*[^t].go
@@ -67,7 +66,6 @@ import "embed"
 //go:embed harness/internal/survey/*[^t].go
 //go:embed harness/internal/throttle/*[^t].go
 //go:embed harness/internal/watches/*[^t].go
-//go:embed harness/simulation/inside/*[^t].go
 //go:embed history/*[^t].go history/effect.go history/inspect.go history/plaintext.go history/request.go history/text.go history/textrequest.go history/textresult.go history/textsent.go
 //go:embed internal/capability/*[^t].go
 //go:embed internal/findings/broken/*[^t].go
@@ -133,8 +131,10 @@ import "embed"
 //go:embed internal/search/storm/*[^t].go
 //go:embed internal/seed/*[^t].go
 //go:embed internal/simulation/counting/*[^t].go internal/simulation/counting/count.go
+//go:embed internal/simulation/inside/*[^t].go
 //go:embed internal/simulation/inventory/*[^t].go
 //go:embed internal/simulation/overlay/wire/*[^t].go
+//go:embed internal/simulation/simulated/*[^t].go
 //go:embed internal/simulation/tracer/*[^t].go internal/simulation/tracer/host.go
 //go:embed internal/simulation/tracer/kernel/*[^t].go internal/simulation/tracer/kernel/cpuid_linux_amd64.s
 //go:embed internal/simulation/tracer/ptrace/*[^t].go

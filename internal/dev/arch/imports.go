@@ -29,10 +29,12 @@ var layers = []layer{
 		{dir: "internal/reporting/serve", imports: "history reports store internal/reporting internal/text"},
 	}},
 	{"runs", []part{
-		{dir: "internal/search", extends: "harness"},
+		{dir: "internal/search", extends: "internal/simulation"},
+		{dir: "internal/simulation", extends: "harness", imports: "internal/source"},
+		{dir: "internal/simulation/inside", extends: "harness", imports: "internal/simulation"},
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
 			"internal/machine internal/model internal/program internal/records internal/reporting internal/search/ddmin internal/search/storm internal/seed " +
-			"internal/simulation internal/source internal/stores internal/text"},
+			"internal/simulation/inventory internal/simulation/work internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
 		{dir: "internal/dev/example", extends: "reports"},
@@ -42,9 +44,9 @@ var layers = []layer{
 		{dir: "internal/reporting", extends: "reports"},
 		{dir: "reports", imports: "history checker internal/capability internal/findings internal/machine/delay internal/machine/sleep " +
 			"internal/machine/valuetrace internal/model internal/program internal/records internal/reporting internal/search/blame internal/search/figures " +
-			"internal/seed internal/simulation internal/stores/traits internal/text"},
-		{dir: "checker", imports: "history internal/findings internal/model internal/program internal/records internal/simulation internal/stores/listable " +
-			"internal/stores/traits internal/text"},
+			"internal/seed internal/simulation/overlay internal/simulation/work internal/stores/traits internal/text"},
+		{dir: "checker", imports: "history internal/findings internal/model internal/program internal/records internal/simulation/inventory " +
+			"internal/stores/listable internal/stores/traits internal/text"},
 		{dir: "internal/stores/described/grpc", extends: "internal/stores"},
 		{dir: "internal/findings", imports: "history checker internal/model internal/records internal/stores/traits internal/text"},
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
@@ -60,15 +62,15 @@ var layers = []layer{
 		{dir: "examples", imports: "history cluster"},
 		{dir: "cluster/sites", imports: "cluster internal/places"},
 		{dir: "internal/places", imports: "cluster internal/capability"},
-		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/simulation " +
-			"internal/stores internal/text"},
+		{dir: "internal/simulation/simulated", imports: "history cluster internal/machine internal/seed internal/simulation/inventory internal/simulation/overlay"},
+		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/stores internal/text"},
 		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets"},
 		{dir: "internal/stores", imports: "history cluster internal/machine/budget internal/machine/sleep internal/machine/sockets internal/program"},
 	}},
 	{"the machine", []part{
 		{dir: "internal/machine/probes", imports: "internal/capability internal/machine internal/simulation/tracer/sandbox"},
-		{dir: "internal/simulation/tracer", imports: "internal/simulation internal/machine/container internal/machine/signals"},
-		{dir: "internal/simulation", imports: "history cluster/levers"},
+		{dir: "internal/simulation/tracer", imports: "internal/machine/container internal/machine/signals internal/simulation/overlay"},
+		{dir: "internal/simulation/*", imports: "history cluster/levers"},
 		{dir: "internal/program", imports: "history internal/machine/sleep"},
 		{dir: "internal/source", imports: "internal/machine/cache"},
 		{dir: "internal/machine", imports: "history cluster/levers internal/records internal/seed"},
@@ -118,8 +120,8 @@ func resolve(layers []layer) map[string][]string {
 
 // notFor has exceptions from layers. The longest matching name applies.
 var notFor = map[string][]string{
-	"harness":                 {"cluster/etcd", "cluster/drivers", "cluster/memkv", "harness/campaign", "harness/simulation"}, // its tests need no etcd
-	"harness/simulation":      {"harness/campaign"},
+	"harness":                 {"cluster/etcd", "cluster/drivers", "cluster/memkv", "harness/campaign"}, // its tests need no etcd
+	"internal/simulation":     {"cluster/etcd/member", "cluster/drivers", "harness/campaign"},
 	"harness/campaign":        {"cluster/etcd/member", "cluster/drivers"},
 	"internal/search":         {"cluster/etcd/member", "cluster/drivers"},
 	"internal/runner":         {"cluster/etcd/member", "cluster/drivers", "cluster/kube", "cluster/sites"}, // Go tests link it
@@ -134,7 +136,7 @@ var notFor = map[string][]string{
 var everything = []string{"history", "cluster", "internal"}
 
 // kindsOfMachines are the packages that a driver can't import, so that it can't ask where its members run.
-var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube", "cluster/sites", "cluster/simulated"}
+var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube", "cluster/sites", "internal/simulation/simulated"}
 
 // doors lists the only packages that may import each dependency, so that replacing a dependency changes only one
 // folder. The longest matching name applies.

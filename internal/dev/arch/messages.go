@@ -25,7 +25,7 @@ var messageReaders = map[string]string{
 	"cmd/whitewater/internal/existing":    "etcd's errors",
 	"cmd/whitewater/root.go":              "pflag's errors",
 	"cmd/whitewater/serieshints.go":       "pflag's errors",
-	"harness/simulation/choose.go":        "the go command's errors",
+	"internal/simulation/choose.go":       "the go command's errors",
 	"internal/machine/budget/shortage.go": "a shell's errors",
 	"internal/machine/probes/diagnose.go": "the errors of system tools",
 	"internal/stores/dialer/tls.go":       "the errors of crypto/tls",

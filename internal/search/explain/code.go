@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/search/internal/experiment"
 	"github.com/whitewater-kv/whitewater/internal/search/probe"
+	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

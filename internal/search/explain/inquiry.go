@@ -8,7 +8,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
@@ -16,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/internal/experiment"
 	"github.com/whitewater-kv/whitewater/internal/search/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/search/probe"
+	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/harness/simulation"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/schedule"
+	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

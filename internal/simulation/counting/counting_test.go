@@ -14,7 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 )
 
-// The tests of harness/simulation run a rewritten binary.
+// The tests of internal/simulation run a rewritten binary.
 
 func TestDecode(t *testing.T) {
 	for _, c := range []struct {

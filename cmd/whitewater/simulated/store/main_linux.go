@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
-	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 )
 
 func main() {

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 )
 
 // conformanceCase is one of testdata/calls or of testdata/posix.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
+	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 )
 
 type store struct {

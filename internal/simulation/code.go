@@ -7,11 +7,11 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
-	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
+	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 )
 
 // CountersFile has the coverage counters of a run's servers, which Code can read.

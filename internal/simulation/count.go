@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness"
-	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/counting"
+	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/internal/text/units"

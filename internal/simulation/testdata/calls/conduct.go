@@ -9,7 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
+	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 )
 
 // conduct runs the command in $GUEST on a host without a disk of its own, and then on one with it, which loses power after a sync. Their output

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/simulated"
-	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

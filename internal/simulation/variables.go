@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/plans"
-	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
+	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
+	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
 )
