@@ -32,21 +32,16 @@ import "embed"
 //go:embed cluster/clients/*[^t].go cluster/clients/client.go
 //go:embed cluster/clients/program/*[^t].go
 //go:embed cluster/etcd/*[^t].go cluster/etcd/account.go cluster/etcd/client.go cluster/etcd/collect.go cluster/etcd/connect.go cluster/etcd/front.go cluster/etcd/inspect.go cluster/etcd/newest.go cluster/etcd/sent.go
-//go:embed cluster/etcd/etcdprofile/*[^t].go
 //go:embed cluster/etcd/internal/edges/*[^t].go cluster/etcd/internal/edges/list.go
 //go:embed cluster/etcd/internal/speaker/*[^t].go
 //go:embed cluster/etcd/member/*[^t].go cluster/etcd/member/adapt.go cluster/etcd/member/bolt.go
 //go:embed cluster/etcd/member/server/*[^t].go
-//go:embed cluster/etcd/releases/*[^t].go
 //go:embed cluster/etcd/unary/*[^t].go cluster/etcd/unary/client.go
 //go:embed cluster/levers/*[^t].go
 //go:embed cluster/local/*[^t].go
 //go:embed cluster/machine/*[^t].go
-//go:embed cluster/members/*[^t].go cluster/members/anyport.go cluster/members/crashlist.go cluster/members/redact.go cluster/members/script.go
 //go:embed cluster/memkv/*[^t].go cluster/memkv/bugs_rest.go cluster/memkv/raft.go
 //go:embed cluster/profile/*[^t].go
-//go:embed cluster/target/*[^t].go cluster/target/report.go cluster/target/wait.go
-//go:embed cluster/view/*[^t].go
 //go:embed cmd/whitewater/simulated/etcd/*[^t].go
 //go:embed cmd/whitewater/simulated/store/*[^t].go
 //go:embed cmd/whitewater/simulated/tracer/*[^t].go
@@ -147,14 +142,19 @@ import "embed"
 //go:embed internal/stores/described/*[^t].go internal/stores/described/client.go internal/stores/described/cut.go internal/stores/described/httpfast.go internal/stores/described/redisfast.go internal/stores/described/request.go internal/stores/described/sent.go
 //go:embed internal/stores/described/grpc/*[^t].go internal/stores/described/grpc/without.go
 //go:embed internal/stores/dialer/*[^t].go
+//go:embed internal/stores/etcdprofile/*[^t].go
 //go:embed internal/stores/keyprefix/*[^t].go
 //go:embed internal/stores/leaders/*[^t].go internal/stores/leaders/client.go
 //go:embed internal/stores/listable/*[^t].go
 //go:embed internal/stores/maelstrom/*[^t].go
+//go:embed internal/stores/members/*[^t].go internal/stores/members/anyport.go internal/stores/members/crashlist.go internal/stores/members/redact.go internal/stores/members/script.go
+//go:embed internal/stores/releases/*[^t].go
 //go:embed internal/stores/secrets/*[^t].go
 //go:embed internal/stores/storebudget/*[^t].go internal/stores/storebudget/budget.go
+//go:embed internal/stores/target/*[^t].go internal/stores/target/report.go internal/stores/target/wait.go
 //go:embed internal/stores/traits/*[^t].go
 //go:embed internal/stores/trial/*[^t].go internal/stores/trial/attempt.go
+//go:embed internal/stores/view/*[^t].go
 //go:embed internal/text/distinct/distinct.go
 //go:embed internal/text/escape/*[^t].go
 //go:embed internal/text/faultnames/*[^t].go

@@ -5,8 +5,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/compose"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // composeOf is the compose field of a target file: the names of files, or an object that has them.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // lookUpSecrets takes the variables that a target file names from the environment, and finds the secrets that are written out in it. Only

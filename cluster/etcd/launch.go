@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/links"
+	"github.com/whitewater-kv/whitewater/internal/stores/etcdprofile"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // Driver launches etcd.

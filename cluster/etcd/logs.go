@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // readLog collects the crashes in a member's log, the snapshots that it got, and when it became leader. skew is how far the clock of its

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // node is one member: its folder, flags, and process.

@@ -5,8 +5,8 @@ import (
 	"net"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // address decides where each member listens. Unix sockets can't be taken by another program, so ports are asked for only where

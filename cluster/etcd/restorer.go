@@ -6,7 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // restorer returns the tool that restores snapshots for the members' server. For the user's own binary, that is the tool next to it, if

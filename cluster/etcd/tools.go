@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // toolsOf returns the spec's tools, or those that build releases when they are first needed.

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // server is a server program with the flags that all members have.

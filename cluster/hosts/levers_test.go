@@ -10,9 +10,9 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // launch starts a member on a host, and returns its levers.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/search/bisection"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 )
 

@@ -2,9 +2,9 @@ package main
 
 import (
 	"github.com/whitewater-kv/whitewater"
-	"github.com/whitewater-kv/whitewater/cluster/drivers"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/stores/drivers"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

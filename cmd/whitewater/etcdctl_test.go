@@ -10,7 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // builtEtcdctl returns the path of an etcdctl that this user has built; "" = none.

@@ -14,17 +14,17 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/whitewater-kv/whitewater/cluster/drivers"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
 	"github.com/whitewater-kv/whitewater/internal/machine/container"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/stores/drivers"
 	"github.com/whitewater-kv/whitewater/internal/stores/maelstrom"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // TestMain lets the test's own program be a member of a cluster, and the whitewater that the stories call.

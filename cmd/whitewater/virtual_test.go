@@ -14,7 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/drivers"
+	"github.com/whitewater-kv/whitewater/internal/stores/drivers"
 )
 
 // These environment variables change the whitewater that tests call.

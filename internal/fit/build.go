@@ -15,8 +15,8 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // Provide builds the programs that a store lacks for a run in real time, from the packages that its target file names for simulations,

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // LoadCompose completes a store from its Compose file, if it has one.

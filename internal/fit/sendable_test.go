@@ -3,7 +3,7 @@ package fit
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 

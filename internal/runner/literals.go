@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // noteLiterals warns of texts in a target file that are valid, but probably don't mean what their author expects.

@@ -15,11 +15,11 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/simulation/counting"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // program is a program that was built for simulations.

@@ -10,11 +10,11 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/source/change"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // Files returns all that the server and the client of a run are built from. It compiles nothing.

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // serveModules makes a module proxy in a directory, with two releases of a server and of its Raft library, and has the go command use it.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program"
@@ -15,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/described/grpc"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // steps is the kind of load that carries out a program.

@@ -17,7 +17,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
-	"github.com/whitewater-kv/whitewater/cluster/view"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/images"
@@ -26,6 +25,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
+	"github.com/whitewater-kv/whitewater/internal/stores/view"
 )
 
 // Limits of the power cuts that are tried with a store whose files can't be read.

@@ -52,7 +52,7 @@ var layers = []layer{
 		{dir: "internal/program/play", imports: "history cluster nemesis internal/machine/sleep internal/program internal/seed internal/text"},
 		{dir: "internal/search/ddmin", imports: "nemesis"},
 		{dir: "internal/search/storm", imports: "history nemesis internal/text"},
-		{dir: "cluster/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
+		{dir: "internal/stores/target", extends: "cluster", imports: "nemesis"}, // a fault names the requests that it needs
 		{dir: "nemesis", imports: "history cluster internal/capability internal/machine internal/seed internal/text"},
 		{dir: "workloads", imports: "history internal/stores/listable internal/stores/traits internal/seed internal/text"},
 		{dir: "internal/records/runfiles", imports: "cluster/machine store"},
@@ -61,11 +61,12 @@ var layers = []layer{
 	{"the system", []part{
 		{dir: "examples", imports: "history cluster"},
 		{dir: "cluster/sites", imports: "cluster internal/places"},
+		{dir: "internal/stores/drivers", imports: "cluster cluster/sites"},
 		{dir: "internal/places", imports: "cluster internal/capability"},
 		{dir: "internal/simulation/simulated", imports: "history cluster internal/machine internal/seed internal/simulation/inventory internal/simulation/overlay"},
 		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/stores internal/text"},
 		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets"},
-		{dir: "internal/stores", imports: "history cluster internal/machine/budget internal/machine/sleep internal/machine/sockets internal/program"},
+		{dir: "internal/stores", imports: "history cluster internal/capability internal/machine internal/program internal/records internal/text"},
 	}},
 	{"the machine", []part{
 		{dir: "internal/machine/probes", imports: "internal/capability internal/machine internal/simulation/tracer/sandbox"},
@@ -120,16 +121,16 @@ func resolve(layers []layer) map[string][]string {
 
 // notFor has exceptions from layers. The longest matching name applies.
 var notFor = map[string][]string{
-	"harness":                 {"cluster/etcd", "cluster/drivers", "cluster/memkv", "harness/campaign"}, // its tests need no etcd
-	"internal/simulation":     {"cluster/etcd/member", "cluster/drivers", "harness/campaign"},
-	"harness/campaign":        {"cluster/etcd/member", "cluster/drivers"},
-	"internal/search":         {"cluster/etcd/member", "cluster/drivers"},
-	"internal/runner":         {"cluster/etcd/member", "cluster/drivers", "cluster/kube", "cluster/sites"}, // Go tests link it
+	"harness":                 {"cluster/etcd", "internal/stores/drivers", "cluster/memkv", "harness/campaign"}, // its tests need no etcd
+	"internal/simulation":     {"cluster/etcd/member", "internal/stores/drivers", "harness/campaign"},
+	"harness/campaign":        {"cluster/etcd/member", "internal/stores/drivers"},
+	"internal/search":         {"cluster/etcd/member", "internal/stores/drivers"},
+	"internal/runner":         {"cluster/etcd/member", "internal/stores/drivers", "cluster/kube", "cluster/sites"}, // Go tests link it
 	"cluster/etcd":            kindsOfMachines,
-	"cluster/target":          kindsOfMachines,
-	"cluster/members":         {"cluster/hosts", "cluster/kube", "cluster/sites"},
-	"cluster/clients/program": everything,                                                                                                  // client programs in other modules import it
-	"scenarios":               {"cluster/etcd", "cluster/drivers", "cluster/memkv", "cluster/clients", "cluster/members", "cluster/hosts"}, // they describe clusters
+	"internal/stores/target":  kindsOfMachines,
+	"internal/stores/members": {"cluster/hosts", "cluster/kube", "cluster/sites"},
+	"cluster/clients/program": everything,                                                                                                                  // client programs in other modules import it
+	"scenarios":               {"cluster/etcd", "internal/stores/drivers", "cluster/memkv", "cluster/clients", "internal/stores/members", "cluster/hosts"}, // they describe clusters
 }
 
 // everything is all that the packages below cluster could otherwise import.

@@ -21,7 +21,7 @@ var messageReaders = map[string]string{
 	"nemesis/run.go":                        "drivers in other modules may only have the text of history.WrongChange",
 
 	"cluster/etcd":                        "etcd's errors",
-	"cluster/target/order.go":             "Go's errors, which other hosts send as text",
+	"internal/stores/target/order.go":     "Go's errors, which other hosts send as text",
 	"cmd/whitewater/internal/existing":    "etcd's errors",
 	"cmd/whitewater/root.go":              "pflag's errors",
 	"cmd/whitewater/serieshints.go":       "pflag's errors",

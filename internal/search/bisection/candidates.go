@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // candidates returns the releases to search, from the good one to the bad one. A module proxy may build releases that it doesn't list, so

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/etcdprofile"
+	"github.com/whitewater-kv/whitewater/internal/stores/etcdprofile"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

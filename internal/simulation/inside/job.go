@@ -7,9 +7,9 @@ package inside
 import (
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 // Paths in a simulation.

@@ -3,9 +3,9 @@ package huntspace
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 func TestRawCallsInRealTimeMustBeChosen(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/target"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/corpus"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/schedule"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 

@@ -179,7 +179,7 @@ func TestCrashVerdictsWithDamagedLogs(t *testing.T) {
 // buildPrograms runs a command in a directory with all sources. Exit code 99 means that the installed tool lacks a feature.
 func buildPrograms(t *testing.T, command string) (dir string) {
 	dir = t.TempDir()
-	for _, sources := range []string{"testdata/crashes", "../../internal/records/lastwords/testdata/programs"} {
+	for _, sources := range []string{"testdata/crashes", "../../records/lastwords/testdata/programs"} {
 		succeed(t, os.CopyFS(dir, os.DirFS(sources)))
 	}
 	build := exec.CommandContext(t.Context(), "sh", "-c", command)

@@ -16,7 +16,7 @@ import (
 // output returns what some real programs have printed, one after the other.
 func output(t *testing.T, names ...string) (all string) {
 	for _, name := range names {
-		text, err := os.ReadFile("../../internal/records/lastwords/testdata/output/" + name + ".log")
+		text, err := os.ReadFile("../../records/lastwords/testdata/output/" + name + ".log")
 		if err != nil {
 			t.Fatal(err)
 		}

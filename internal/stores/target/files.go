@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // inData begins the names in Store.Files that belong in the data directory.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/compose"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 	"github.com/whitewater-kv/whitewater/internal/stores/compose"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // createVolumes fills the empty data directory of a service, in the same way as writeDataFile.

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/machine/container"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/antithesis"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 const (

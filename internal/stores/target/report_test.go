@@ -3,9 +3,9 @@ package target
 import (
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // A request that removes a stopped member needs the ID that it reported while it ran.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/whitewater-kv/whitewater/cluster/members"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // settlePatience is how long a cluster gets to form after the last of the faults that disturbed that, in multiples of history.Tempo.
