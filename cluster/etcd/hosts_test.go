@@ -12,8 +12,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 )
 
 // inHosts is the folder of the test's hosts, for programs that run in their network.

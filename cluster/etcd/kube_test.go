@@ -6,8 +6,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 )
 
 // Members in pods pass the same tests as those on this machine. The variable names a context of the kubeconfig; tools/test-kube.sh makes one.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 )
 
 // The test binary also runs as a member, and as a harness that is killed.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 )
 
 // inPost has the test's program write a key through every way that it is told.

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/kube"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/existing"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/kube"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/store"
 )

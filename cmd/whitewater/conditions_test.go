@@ -10,10 +10,10 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts/hoststest"
 )
 
 // goCaches lets the script's go command use this machine's module proxy and caches, and shares the programs that Whitewater builds.

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts/hoststest"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

@@ -7,11 +7,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/kube"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/places"
+	"github.com/whitewater-kv/whitewater/internal/places/kube"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/scenarios"

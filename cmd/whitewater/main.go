@@ -7,11 +7,11 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
 	"github.com/whitewater-kv/whitewater/internal/machine/container"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/stores/drivers"

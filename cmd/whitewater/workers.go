@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/machine/capacity"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/kube"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/kube"
 )
 
 // Place is a kind of machines for members.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

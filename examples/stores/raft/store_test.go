@@ -9,8 +9,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 	"github.com/whitewater-kv/whitewater/internal/stores/members"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )

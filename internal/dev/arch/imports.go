@@ -60,9 +60,8 @@ var layers = []layer{
 	}},
 	{"the system", []part{
 		{dir: "examples", imports: "history cluster"},
-		{dir: "cluster/sites", imports: "cluster internal/places"},
-		{dir: "internal/stores/drivers", imports: "cluster cluster/sites"},
-		{dir: "internal/places", imports: "cluster internal/capability"},
+		{dir: "internal/stores/drivers", imports: "cluster internal/places/sites"},
+		{dir: "internal/places", imports: "history cluster internal/capability internal/machine internal/text"},
 		{dir: "internal/simulation/simulated", imports: "history cluster internal/machine internal/seed internal/simulation/inventory internal/simulation/overlay"},
 		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/stores internal/text"},
 		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets"},
@@ -125,19 +124,19 @@ var notFor = map[string][]string{
 	"internal/simulation":     {"cluster/etcd/member", "internal/stores/drivers", "harness/campaign"},
 	"harness/campaign":        {"cluster/etcd/member", "internal/stores/drivers"},
 	"internal/search":         {"cluster/etcd/member", "internal/stores/drivers"},
-	"internal/runner":         {"cluster/etcd/member", "internal/stores/drivers", "cluster/kube", "cluster/sites"}, // Go tests link it
+	"internal/runner":         {"cluster/etcd/member", "internal/stores/drivers", "internal/places/kube", "internal/places/sites"}, // Go tests link it
 	"cluster/etcd":            kindsOfMachines,
 	"internal/stores/target":  kindsOfMachines,
-	"internal/stores/members": {"cluster/hosts", "cluster/kube", "cluster/sites"},
-	"cluster/clients/program": everything,                                                                                                                  // client programs in other modules import it
-	"scenarios":               {"cluster/etcd", "internal/stores/drivers", "cluster/memkv", "cluster/clients", "internal/stores/members", "cluster/hosts"}, // they describe clusters
+	"internal/stores/members": {"internal/places/hosts", "internal/places/kube", "internal/places/sites"},
+	"cluster/clients/program": everything,                                                                                                                          // client programs in other modules import it
+	"scenarios":               {"cluster/etcd", "internal/stores/drivers", "cluster/memkv", "cluster/clients", "internal/stores/members", "internal/places/hosts"}, // they describe clusters
 }
 
 // everything is all that the packages below cluster could otherwise import.
 var everything = []string{"history", "cluster", "internal"}
 
 // kindsOfMachines are the packages that a driver can't import, so that it can't ask where its members run.
-var kindsOfMachines = []string{"cluster/local", "cluster/hosts", "cluster/kube", "cluster/sites", "internal/simulation/simulated"}
+var kindsOfMachines = []string{"cluster/local", "internal/places/hosts", "internal/places/kube", "internal/places/sites", "internal/simulation/simulated"}
 
 // doors lists the only packages that may import each dependency, so that replacing a dependency changes only one
 // folder. The longest matching name applies.
@@ -160,7 +159,7 @@ var doors = map[string][]string{
 	"golang.org/x/crypto":               {"cluster/etcd/member"},
 	"golang.org/x/mod":                  {"internal/source/gomod"},
 	"golang.org/x/perf":                 {"internal/reporting/compare"},
-	"k8s.io":                            {"cluster/kube"},
+	"k8s.io":                            {"internal/places/kube"},
 	"github.com/hanwen/go-fuse":         {"internal/machine/disk"},
 	"github.com/klauspost/compress":     {"store", "internal/stores/compose"},
 	"go.yaml.in/yaml":                   {"scenarios", "internal/findings/accepted"},

@@ -8,7 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
-	"github.com/whitewater-kv/whitewater/cluster/sites"
+	"github.com/whitewater-kv/whitewater/internal/places/sites"
 )
 
 // All lists the drivers, the default first.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 )
 
 func TestMain(m *testing.M) {

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts/hoststest"
 )
 
 // On a host, a member gets the files that the target file names and no others, and its probes run there. What it has started ends

@@ -19,12 +19,12 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/container"
 	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )

@@ -17,7 +17,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 )
 
 // Dial starts an agent in a pod, by its place. Messages of the shell there go to the file log.

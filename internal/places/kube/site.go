@@ -7,12 +7,12 @@ import (
 	"path/filepath"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
-	"github.com/whitewater-kv/whitewater/cluster/kube/chaos"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
+	"github.com/whitewater-kv/whitewater/internal/places/kube/chaos"
 )
 
 // OpenSite starts a pod for each member, and those for load generators. It is a value for cluster.Spec.Site.

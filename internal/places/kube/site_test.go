@@ -15,8 +15,8 @@ import (
 	"k8s.io/streaming/pkg/httpstream/wsstream"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/kube/chaos"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/kube/chaos"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 

@@ -132,7 +132,7 @@ func connect(t *testing.T, s *server) *Client {
 
 // The Role in the documentation allows everything that a run does, and nothing else.
 func TestRole(t *testing.T) {
-	text, err := os.ReadFile("../../docs/KUBERNETES.md")
+	text, err := os.ReadFile("../../../docs/KUBERNETES.md")
 	if err != nil {
 		t.Fatal(err)
 	}

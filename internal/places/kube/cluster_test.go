@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/hosts"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 )
 
 // The test binary is also the agent.
