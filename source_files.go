@@ -34,9 +34,9 @@ import "embed"
 //go:embed cluster/etcd/*[^t].go cluster/etcd/account.go cluster/etcd/client.go cluster/etcd/collect.go cluster/etcd/connect.go cluster/etcd/front.go cluster/etcd/inspect.go cluster/etcd/newest.go cluster/etcd/sent.go
 //go:embed cluster/etcd/internal/edges/*[^t].go cluster/etcd/internal/edges/list.go
 //go:embed cluster/etcd/internal/speaker/*[^t].go
+//go:embed cluster/etcd/internal/unary/*[^t].go cluster/etcd/internal/unary/client.go
 //go:embed cluster/etcd/member/*[^t].go cluster/etcd/member/adapt.go cluster/etcd/member/bolt.go
 //go:embed cluster/etcd/member/server/*[^t].go
-//go:embed cluster/etcd/unary/*[^t].go cluster/etcd/unary/client.go
 //go:embed cluster/levers/*[^t].go
 //go:embed cluster/local/*[^t].go
 //go:embed cluster/machine/*[^t].go
@@ -55,7 +55,6 @@ import "embed"
 //go:embed harness/internal/live/*[^t].go harness/internal/live/newest.go
 //go:embed harness/internal/load/*[^t].go harness/internal/load/throughput.go
 //go:embed harness/internal/monitor/*[^t].go
-//go:embed harness/internal/plans/*[^t].go harness/internal/plans/adapt.go
 //go:embed harness/internal/powercut/*[^t].go harness/internal/powercut/powercut.go
 //go:embed harness/internal/quota/*[^t].go harness/internal/quota/forecast.go
 //go:embed harness/internal/survey/*[^t].go
@@ -101,6 +100,7 @@ import "embed"
 //go:embed internal/machine/winddown/*[^t].go
 //go:embed internal/machine/writelog/*[^t].go
 //go:embed internal/model/*[^t].go
+//go:embed internal/plans/*[^t].go internal/plans/adapt.go
 //go:embed internal/program/*[^t].go
 //go:embed internal/program/play/*[^t].go
 //go:embed internal/program/rpc/*[^t].go

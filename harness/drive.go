@@ -14,12 +14,12 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/final"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/load"
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
 	"github.com/whitewater-kv/whitewater/internal/machine/winddown"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,

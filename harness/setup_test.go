@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 

@@ -6,7 +6,7 @@
 //     (Debian's libhdrhistogram-java), with the .hgrm files. Only the fourth column of the last row differs: it is "inf" here, and empty in Java.
 //   - A test runs "promtool check metrics" if that is installed. It only objects to the names of counters, which differ between OpenMetrics
 //     and the older text format.
-//   - The tests of harness/calibration read every file with figures back, and hold it to the truth of a model store.
+//   - The tests of harness/internal/calibration read every file with figures back, and hold it to the truth of a model store.
 //   - benchstat of golang.org/x/perf reads bench.txt, and a test reads junit.xml with encoding/xml.
 //   - WHITEWATER_PAGES=DIR go test ./harness -run TestReportsOfBugs writes pages to look at in a browser. At 390 and at 1300 pixels, in both
 //     languages, they must load nothing from elsewhere, and must not scroll sideways.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records benchmarks of etcd, Consul, and Redis for the tests in harness/calibration, whose testdata/README.md has the method.
+# Records benchmarks of etcd, Consul, and Redis for the tests in harness/internal/calibration, whose testdata/README.md has the method.
 #
 #     tools/record-calibration.sh DIRECTORY [SERIES...]
 #

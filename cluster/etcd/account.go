@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/unary"
 )
 
 // account holds a user's token for one address.

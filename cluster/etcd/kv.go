@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/unary"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/unary"
+	"github.com/whitewater-kv/whitewater/cluster/etcd/internal/unary"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )

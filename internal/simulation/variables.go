@@ -7,7 +7,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/symbols"
 	"github.com/whitewater-kv/whitewater/scenarios"

@@ -6,8 +6,8 @@ import (
 	"sort"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // Fit changes the plan so that the run stays within the limits if it has them to itself. It returns an error if that isn't possible.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // edges is the kind of load that calls any method of the API. Only the cluster can draw such requests.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // Kind is a way to send the load of a run. Its methods are called in this order. Close is also called after an error, and may

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // Waking an idle CPU and a goroutine takes tens of microseconds, so workers ask to be woken a little early. One that is awake too soon spins

@@ -12,11 +12,11 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/harness/internal/watches"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/alarm"
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // Workloads is the usual kind of load: the workers of this process send what the plan's workloads generate.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 const mib, gib = 1 << 20, 1 << 30

@@ -1,7 +1,7 @@
 package quota
 
 import (
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
 

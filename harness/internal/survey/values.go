@@ -4,9 +4,9 @@ import (
 	"errors"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // TraceValues returns a tracer for a run that has faults and is checked, or nil. Benchmarks aren't slowed down by one, and load generators

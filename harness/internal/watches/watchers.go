@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
-	"github.com/whitewater-kv/whitewater/harness/internal/plans"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
 // watchersTimeout is how long a benchmark's watchers may take to open, and to get their last events.

@@ -33,11 +33,13 @@ var layers = []layer{
 		{dir: "internal/simulation", extends: "harness", imports: "internal/source"},
 		{dir: "internal/simulation/inside", extends: "harness", imports: "internal/simulation"},
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
-			"internal/machine internal/model internal/program internal/records internal/reporting internal/search/ddmin internal/search/storm internal/seed " +
+			"internal/machine internal/model internal/plans internal/program internal/records internal/reporting internal/search/ddmin internal/seed " +
 			"internal/simulation/inventory internal/simulation/work internal/stores internal/text"},
 	}},
 	{"parts of a run", []part{
 		{dir: "internal/dev/example", extends: "reports"},
+		{dir: "internal/plans", imports: "history cluster workloads nemesis reports scenarios internal/fit internal/program internal/search/storm internal/seed " +
+			"internal/stores/traits internal/text"},
 		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
 			"internal/program internal/text"},
 		{dir: "scenarios", imports: "history cluster internal/program internal/stores internal/text"},

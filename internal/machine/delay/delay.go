@@ -35,7 +35,7 @@ type Delay struct {
 	Late time.Duration
 }
 
-// These factors were fitted to the first half of the recordings in harness/calibration/testdata.
+// These factors were fitted to the first half of the recordings in harness/internal/calibration/testdata.
 const (
 	// queueing is by how much queues amplify the time that threads wait for a CPU.
 	queueing = 2

@@ -86,7 +86,7 @@ func TestPairs(t *testing.T) {
 	tier.Slow(t, "it runs real stores")
 	tier.NeedsProgram(t, "redis-server")
 	program := filepath.Join(t.TempDir(), "whitewater")
-	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", program, "../../cmd/whitewater").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", program, "../../../cmd/whitewater").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for name, p := range pairs {

@@ -128,7 +128,7 @@ func TestVerdictsOnRealRuns(t *testing.T) {
 			t.Log("\n" + exits.table())
 			exits.checkWrongVerdicts(t)
 			if half == "second-half" { // the rules were fitted to the first
-				tier.UpToDate(t, "../../docs/MEASUREMENTS.md", "real runs", exits.table())
+				tier.UpToDate(t, "../../../docs/MEASUREMENTS.md", "real runs", exits.table())
 			}
 		})
 	}
