@@ -60,7 +60,7 @@ import "embed"
 //go:embed harness/internal/survey/*[^t].go
 //go:embed harness/internal/throttle/*[^t].go
 //go:embed harness/internal/watches/*[^t].go
-//go:embed history/*[^t].go history/effect.go history/inspect.go history/plaintext.go history/request.go history/text.go history/textrequest.go history/textresult.go history/textsent.go
+//go:embed history/*[^t].go history/effect.go history/inspect.go history/request.go history/text.go history/textrequest.go history/textresult.go history/textsent.go
 //go:embed internal/capability/*[^t].go
 //go:embed internal/findings/broken/*[^t].go
 //go:embed internal/findings/crash/*[^t].go
@@ -162,6 +162,7 @@ import "embed"
 //go:embed internal/text/jsonfile/*[^t].go
 //go:embed internal/text/layout/*[^t].go internal/text/layout/layout.go
 //go:embed internal/text/padding/*[^t].go
+//go:embed internal/text/plaintext/plaintext.go
 //go:embed internal/text/spelling/*[^t].go
 //go:embed internal/text/stacktrace/*[^t].go
 //go:embed internal/text/table/*[^t].go internal/text/table/text.go

@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // blockBytes is how much of a journal is parsed in one go: a few thousand lines.
@@ -220,12 +222,17 @@ func parseLine(text []byte, line int, ended bool, p *parser) (r Record, ok bool,
 		p.padding.Swap(text)
 	}
 	s := &jsonScanner{b: text, names: p.names, arena: p.arena, large: p.large}
-	if first := s.next(); first == 0 && ended || first != '{' && IsComment(text) {
+	first := s.next()
+	isComment := first != '{' && IsComment(text) && !plaintext.HasLoneCR(text)
+	if first == 0 && ended || isComment {
 		return r, false, nil
 	}
 	r = s.record()
 	if s.err == nil {
 		return r, true, nil
+	}
+	if err := plaintext.CheckLineEnds(text, line); err != nil { // such a file would otherwise count as one torn line
+		return Record{}, false, err
 	}
 	if !ended {
 		return Record{}, false, fmt.Errorf("line %d: %w", line, ErrTorn)

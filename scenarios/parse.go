@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 
@@ -108,8 +109,11 @@ type parser struct {
 }
 
 func newParser(kind, file string, data []byte) *parser {
-	return &parser{kind: kind, file: file, lines: strings.Split(plainSpaces(string(data)), "\n"), nodes: map[string]*yaml.Node{}}
+	return &parser{kind: kind, file: file, lines: strings.Split(yamlText(data), "\n"), nodes: map[string]*yaml.Node{}}
 }
+
+// yamlText decodes a file, and repairs its no-break spaces.
+func yamlText(data []byte) string { return plainSpaces(string(plaintext.Decode(data))) }
 
 // limitBytes is the maximum size of a file.
 const limitBytes = 1 << 20
@@ -120,7 +124,7 @@ func (p *parser) document(data []byte) *yaml.Node {
 		p.problems = append(p.problems, Problem{Line: 1, Col: 1, What: fmt.Sprintf("the file is larger than %d bytes", limitBytes)})
 		return nil
 	}
-	decoder := yaml.NewDecoder(strings.NewReader(plainSpaces(string(data))))
+	decoder := yaml.NewDecoder(strings.NewReader(yamlText(data)))
 	var doc, more yaml.Node
 	err := decoder.Decode(&doc)
 	if err == nil && len(doc.Content) == 1 {

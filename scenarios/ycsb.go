@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/base64"
 	"fmt"
@@ -15,13 +16,13 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
 var (
-	ycsbMark     = regexp.MustCompile(`(?im)^[ \t]*(recordcount|operationcount|[a-z]+proportion)[ \t=:]`)
-	scenarioMark = regexp.MustCompile(`(?m)^(version|load):`)
+	ycsbMark     = regexp.MustCompile(`(?im)(^|\r)[ \t]*(recordcount|operationcount|[a-z]+proportion)[ \t=:]`)
+	scenarioMark = regexp.MustCompile(`(?m)(^|\r)(version|load):`)
 	propertyLine = regexp.MustCompile(`^(\s*([^\s=:]*)\s*[=:]?\s*)(.*?)\s*$`)
 )
 
@@ -30,13 +31,17 @@ func ycsbText(data []byte) ([]byte, bool) {
 	if len(data) > limitBytes {
 		return nil, false
 	}
-	text, err := history.PlainText(data)
-	return text, err == nil && ycsbMark.Match(text) && !scenarioMark.Match(text)
+	text := plaintext.Decode(data)
+	return text, ycsbMark.Match(text) && !scenarioMark.Match(text)
 }
 
 // parseYCSB turns a property file into a scenario of the workload records. Missing properties have YCSB's defaults.
 func parseYCSB(file string, text []byte) (*Scenario, error) {
 	p := &properties{parser: newParser("YCSB workload", file, text), values: map[string]*yaml.Node{}}
+	if at := slices.IndexFunc(bytes.Split(text, []byte("\n")), plaintext.HasLoneCR); at >= 0 {
+		p.problems = append(p.problems, Problem{Line: at + 1, Col: 1, What: plaintext.ErrLoneCR.Error()})
+		return nil, p.err()
+	}
 	p.split()
 
 	s := Default()

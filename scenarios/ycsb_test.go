@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -17,7 +18,6 @@ func TestYCSBFilesAsPeopleSaveThem(t *testing.T) {
 	for name, text := range map[string]string{
 		"clean":     clean,
 		"Windows":   "\ufeff" + strings.ReplaceAll(clean, "\n", " \r\n"),
-		"old Mac":   strings.ReplaceAll(clean, "\n", "\r"),
 		"UTF-16":    "\xff\xfe" + strings.Join(strings.Split(clean, ""), "\x00") + "\x00",
 		"Latin-1":   "! caf\xe9\n" + clean,
 		"capitals":  strings.ToUpper(clean),
@@ -37,6 +37,31 @@ func TestYCSBFilesAsPeopleSaveThem(t *testing.T) {
 		got := fmt.Sprintln(s.Name, l.Mix, l.Keys.KeySpace, int(l.Keys.ValSize), l.Keys.Distribution, l.Limit, l.Total, l.Clients.N)
 		if want := "workloade map[insert:500 scan:9500] 500 200 zipf 100 200 4\n"; got != want {
 			t.Errorf("%s: got %swant %s", name, got, want)
+		}
+	}
+}
+
+func TestFilesThatWouldBeMisread(t *testing.T) {
+	for text, want := range map[string]error{
+		"# Short ranges\rrecordcount=500\r":                      plaintext.ErrLoneCR,
+		"recordcount=500\n# Short ranges\rreadproportion=1\n":    plaintext.ErrLoneCR,
+		strings.Join(strings.Split("recordcount=5", ""), "\x00"): plaintext.ErrEncoding,
+		strings.Join(strings.Split("version: 1", ""), "\x00"):    plaintext.ErrEncoding,
+	} {
+		if _, err := scenarios.Parse("file", []byte(text), scenarios.Names{}); err == nil || !strings.Contains(err.Error(), want.Error()) {
+			t.Errorf("%q: got %v, want %v", text, err, want)
+		}
+	}
+}
+
+// YAML defines a lone CR as a line end, so there it ends a comment. No-break spaces are repaired in any encoding.
+func TestYAMLFilesAsPeopleSaveThem(t *testing.T) {
+	for _, text := range []string{
+		"version: 1\r# a comment\rname: mine\r",
+		"\xff\xfe" + strings.Join(strings.Split("version: 1\nname:\xa0mine", ""), "\x00") + "\x00",
+	} {
+		if s, err := scenarios.Parse("file", []byte(text), scenarios.Names{}); err != nil || s.Name != "mine" {
+			t.Errorf("%q: %v", text, err)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
@@ -143,11 +144,11 @@ func (r *Run) text() (*history.History, error) {
 		return nil, nil
 	}
 	read := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-	if _, err := read.ReadFrom(f); err != nil {
+	if _, err := read.ReadFrom(plaintext.NewReader(f)); err != nil {
 		return nil, err
 	}
-	all, err := history.PlainText(read.Bytes())
-	if err != nil {
+	all := read.Bytes()
+	if err := plaintext.Check(all); err != nil {
 		return nil, fmt.Errorf("read %s: %w", f.Name(), err)
 	}
 	h, err := history.ParseHistory(unsafe.String(unsafe.SliceData(all), len(all))) // without a copy: nothing else has these bytes

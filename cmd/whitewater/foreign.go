@@ -25,6 +25,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -206,29 +207,21 @@ func isJournal(text []byte) bool {
 
 // isOurs reports whether the beginning of a file shows that it is a history of Whitewater's.
 func isOurs(start []byte) bool {
-	text, err := history.PlainText(start[:len(start)&^1])
-	return err == nil && (isJournal(text) || textStart.Match(text))
+	text := plaintext.Decode(start)
+	return isJournal(text) || textStart.Match(text)
 }
 
 // needsDecoding reports whether a history of Whitewater's has a form that package store doesn't read: any with gzip, text with zstd, or
-// JSON lines that an editor has saved in another encoding. start is the beginning of the unpacked file.
+// JSON lines with a byte order mark. start is the beginning of the unpacked file.
 func needsDecoding(name string, start []byte) bool {
-	text, err := history.PlainText(start[:len(start)&^1])
+	text := plaintext.Decode(start)
 	switch {
 	case strings.HasSuffix(name, ".gz"):
 		return true
-	case err != nil:
-		return false
 	case isJournal(text):
-		return !isPlain(start)
+		return !bytes.Equal(start, text)
 	}
 	return strings.HasSuffix(name, ".zst") && textStart.Match(text)
-}
-
-// isPlain reports whether the beginning of a file needs no conversion by history.PlainText.
-func isPlain(start []byte) bool {
-	text, err := history.PlainText(start[:len(start)&^1])
-	return err == nil && bytes.HasPrefix(start, text)
 }
 
 // decoded reads a history for which needsDecoding is true into memory.
@@ -238,21 +231,21 @@ func decoded(name string) (*history.Stream, error) {
 		return nil, environment(err)
 	}
 	defer f.Close()
-	h, err := readOurs(bufio.NewReader(f))
+	h, err := readOurs(bufio.NewReader(plaintext.NewReader(f)))
 	if err != nil {
 		return nil, usagef("read %s: %w", name, err)
 	}
 	return h.Stream(), nil
 }
 
-// readOurs reads JSON lines or text, in any encoding.
+// readOurs reads JSON lines or text.
 func readOurs(in *bufio.Reader) (*history.History, error) {
-	if start, _ := in.Peek(in.Size()); isPlain(start) && isJournal(start) { // an error comes again with the first line
+	if start, _ := in.Peek(in.Size()); isJournal(start) { // an error comes again with the first line
 		return history.ReadJSONL(in)
 	}
 	text, err := io.ReadAll(in)
 	if err == nil {
-		text, err = history.PlainText(text)
+		err = plaintext.Check(text)
 	}
 	switch {
 	case err != nil:

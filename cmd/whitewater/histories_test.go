@@ -15,6 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // judged runs a check and returns its exit code and all that it says.
@@ -68,12 +69,6 @@ func TestHistoriesAsSaved(t *testing.T) {
 		w.Close()
 		return b.Bytes()
 	}
-	wide := func(order binary.AppendByteOrder, text string) (b []byte) {
-		for _, unit := range utf16.Encode([]rune(text)) {
-			b = order.AppendUint16(b, unit)
-		}
-		return b
-	}
 	const journal = `{"type":"meta","meta":{"seed":0}}
 {"type":"ok","index":0,"process":0,"node":"n1","f":"write","key":"x","value":"3","call":1,"time":2}
 {"type":"ok","index":1,"process":1,"node":"n1","f":"read","key":"x","value":null,"call":3,"time":4}
@@ -87,8 +82,7 @@ func TestHistoriesAsSaved(t *testing.T) {
 	for name, text := range map[string]string{"history.txt": stale, "ours.txt": ours, "ours.jsonl": journal} {
 		for form, data := range map[string][]byte{
 			"plain": []byte(text), "mark": []byte("\ufeff" + text), "windows": []byte(strings.ReplaceAll(text, "\n", "\r\n")),
-			"old-mac": []byte(strings.ReplaceAll(text, "\n", "\r")), "utf16": wide(binary.LittleEndian, "\ufeff"+text),
-			"utf16-big": wide(binary.BigEndian, "\ufeff"+text), "utf16-bare": wide(binary.LittleEndian, text), "gzip": packed(text),
+			"utf16": wide(binary.LittleEndian, "\ufeff"+text), "utf16-big": wide(binary.BigEndian, "\ufeff"+text), "gzip": packed(text),
 			"marked-gzip": packed("\ufeff" + text), "zstd": framed(text),
 		} {
 			suffix := map[string]string{"gzip": ".gz", "marked-gzip": ".gz", "zstd": ".zst"}[form]
@@ -98,6 +92,69 @@ func TestHistoriesAsSaved(t *testing.T) {
 			}
 			if code, said := judged(file, "--checks", "linearizable"); code != 1 {
 				t.Errorf("%s, %s: exit code %d\n%s", name, form, code, said)
+			}
+		}
+	}
+}
+
+// wide encodes a text in UTF-16.
+func wide(order binary.AppendByteOrder, text string) (b []byte) {
+	for _, unit := range utf16.Encode([]rune(text)) {
+		b = order.AppendUint16(b, unit)
+	}
+	return b
+}
+
+// Each history is a correct write, and then a stale read. A reader that lost the second part would let it pass.
+func TestHistoriesThatWouldBeMisread(t *testing.T) {
+	for name, h := range map[string]struct{ write, comment, read string }{
+		"history.txt": {"0 :invoke :write 3\n0 :ok :write 3\n", "# now read\n", "1 :invoke :read nil\n1 :ok :read nil\n"},
+		"jepsen.log": {
+			"INFO jepsen.util - 0 :invoke :write 3\nINFO jepsen.util - 0 :ok :write 3\n", "INFO jepsen.db - 10%\r100%\n",
+			"INFO jepsen.util - 1 :invoke :read nil\nINFO jepsen.util - 1 :ok :read nil\n",
+		},
+		"history.edn": {
+			"{:process 0 :type :invoke :f :write :value 3}\n{:process 0 :type :ok :f :write :value 3}\n", "; now read\n",
+			"{:process 1 :type :invoke :f :read :value nil}\n{:process 1 :type :ok :f :read :value nil}\n",
+		},
+		"history.json": {
+			`{"process":0,"type":"invoke","f":"write","value":3}` + "\n" + `{"process":0,"type":"ok","f":"write","value":3}` + "\n", "// now read\n",
+			`{"process":1,"type":"invoke","f":"read","value":null}` + "\n" + `{"process":1,"type":"ok","f":"read","value":null}` + "\n",
+		},
+		"ours.txt": {"p0 n1 [1ms 2ms] put x 3 -> ok\n", "# now read\n", "p1 n1 [3ms 4ms] get x -> absent\n"},
+		"ours.jsonl": {
+			`{"type":"ok","index":0,"process":0,"node":"n1","f":"write","key":"x","value":"3","call":1,"time":2}` + "\n", "# now read\n",
+			`{"type":"ok","index":1,"process":1,"node":"n1","f":"read","key":"x","value":null,"call":3,"time":4}` + "\n",
+		},
+	} {
+		check := func(text string) (code int, said string) {
+			file := filepath.Join(t.TempDir(), name)
+			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			return judged(file, "--checks", "linearizable")
+		}
+		whole := h.write + h.comment + h.read
+		for _, text := range []string{whole, string(wide(binary.LittleEndian, "\ufeff"+strings.ReplaceAll(whole, "\n", "\r\n")))} {
+			if code, said := check(text); code != 1 {
+				t.Errorf("%s: %q: exit code %d\n%s", name, text, code, said)
+			}
+		}
+		withCR := strings.NewReplacer("\n", "\r").Replace
+		for text, want := range map[string]error{
+			withCR(whole):                                      plaintext.ErrLoneCR,
+			withCR(h.comment + whole):                          plaintext.ErrLoneCR,
+			withCR(whole) + "\n":                               plaintext.ErrLoneCR,
+			h.write + withCR(h.comment+h.read):                 plaintext.ErrLoneCR,
+			h.write + withCR(h.comment+h.read) + "\n":          plaintext.ErrLoneCR,
+			"\ufeff" + h.write + withCR(h.comment+h.read):      plaintext.ErrLoneCR,
+			string(wide(binary.LittleEndian, whole)):           plaintext.ErrEncoding,
+			string(wide(binary.BigEndian, whole)):              plaintext.ErrEncoding,
+			string(wide(binary.LittleEndian, "\n"+whole)):      plaintext.ErrEncoding,
+			string(wide(binary.LittleEndian, h.comment+whole)): plaintext.ErrEncoding,
+		} {
+			if code, said := check(text); code < 2 || !strings.Contains(said, want.Error()) {
+				t.Errorf("%s: %q: exit code %d, want the error %q\n%s", name, text, code, want, said)
 			}
 		}
 	}

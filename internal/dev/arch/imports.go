@@ -66,7 +66,7 @@ var layers = []layer{
 		{dir: "internal/places", imports: "history cluster internal/capability internal/machine internal/text"},
 		{dir: "internal/simulation/simulated", imports: "history cluster internal/machine internal/seed internal/simulation/inventory internal/simulation/overlay"},
 		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/stores internal/text"},
-		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets"},
+		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets internal/text/plaintext"},
 		{dir: "internal/stores", imports: "history cluster internal/capability internal/machine internal/program internal/records internal/text"},
 	}},
 	{"the machine", []part{
@@ -81,7 +81,7 @@ var layers = []layer{
 	{"the record", []part{
 		{dir: "internal/model", imports: "history internal/seed"},
 		{dir: "internal/records", imports: "history internal/text"},
-		{dir: "history", imports: "internal/stores/traits"},
+		{dir: "history", imports: "internal/stores/traits internal/text/plaintext"},
 		{dir: "internal/stores/traits", imports: "internal/text/yamlfile"},
 	}},
 	{"the base", []part{
@@ -175,6 +175,7 @@ var doors = map[string][]string{
 	"github.com/lni":                    {"examples/stores/dragonboat"},
 	"github.com/nats-io":                {"examples/stores/nats"},
 	"github.com/rogpeppe/go-internal":   {"internal/source/change"},
+	"golang.org/x/text":                 {"internal/text/plaintext"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/findings/known"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/internal/text/yamlfile"
 )
 
@@ -69,7 +70,7 @@ func Parse(file string, data []byte) (entries []Entry, err error) {
 		if err := documents.Decode(&document); errors.Is(err, io.EOF) {
 			return entries, nil
 		} else if err != nil {
-			line, message := yamlfile.Explain(string(data), err)
+			line, message := yamlfile.Explain(string(plaintext.Decode(data)), err)
 			return nil, fmt.Errorf("%s: line %d: %s", file, line, message)
 		}
 		list := document.Content[0]

@@ -58,6 +58,8 @@ type format struct {
 	clean func(text []byte) []byte // takes out of some lines what isn't part of the form
 	looks func(text []byte) bool   // whether a file is of this form, by how it begins
 	read  func(text io.Reader, in *importer) error
+
+	allowsLoneCR bool // read then has to reject one that hides an operation
 }
 
 // formats are tried in this order. The last one also gets the files that fit none, because a log may begin with anything.
@@ -137,6 +139,7 @@ func (in *importer) read(ctx context.Context, formats []format, text io.Reader) 
 		}
 	}
 	cleaned := newCleaner(ctx, text, clean)
+	cleaned.allowsLoneCR = f.allowsLoneCR
 	err := f.read(cleaned, in)
 	if err != nil && in.isResults() {
 		err = errResults

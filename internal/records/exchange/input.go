@@ -6,10 +6,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 
-	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 const (
@@ -17,22 +18,21 @@ const (
 	chunkBytes = 64 << 10
 )
 
-// plainText is history.PlainText for a reader, and also returns the text's beginning. A file in UTF-16, or with the line ends of an old Mac,
-// is converted in memory.
+// plainText decodes a file, and also returns the text's beginning.
 func plainText(r io.Reader) (head []byte, text io.Reader, err error) {
-	start, err := io.ReadAll(io.LimitReader(r, headBytes))
+	text = plaintext.NewReader(r)
+	head, err = io.ReadAll(io.LimitReader(text, headBytes))
 	if err != nil {
 		return nil, nil, err
 	}
-	head, err = history.PlainText(start)
-	if err == nil && !bytes.HasSuffix(start, head) {
-		var rest []byte
-		if rest, err = io.ReadAll(io.LimitReader(r, maxFormBytes)); err != nil || len(rest) == maxFormBytes {
-			return nil, nil, cmp.Or(err, errors.New("it is larger than 512 MiB; convert it to UTF-8 with LF line ends"))
-		}
-		head, err = history.PlainText(append(start, rest...))
+	firstLine, _, _ := bytes.Cut(head, []byte("\n"))
+	switch {
+	case plaintext.StartsWithZero(head):
+		return nil, nil, plaintext.ErrEncoding
+	case plaintext.HasLoneCR(firstLine): // the format can't even be told
+		return nil, nil, fmt.Errorf("line 1: %w", plaintext.ErrLoneCR)
 	}
-	return head, io.MultiReader(bytes.NewReader(head), r), err
+	return head, io.MultiReader(bytes.NewReader(head), text), nil
 }
 
 // cleaner reads a text with a function applied to each of its chunks.
@@ -40,6 +40,10 @@ type cleaner struct {
 	chunks *bufio.Scanner
 	clean  func(text []byte) []byte
 	rest   []byte
+
+	allowsLoneCR bool
+	lines        int   // before the next chunk
+	rejected     error // about a line end
 }
 
 // maxFormBytes limits a line, and a form that has to be parsed as a whole.
@@ -67,10 +71,15 @@ func newCleaner(ctx context.Context, text io.Reader, clean func([]byte) []byte) 
 
 func (c *cleaner) Read(p []byte) (int, error) {
 	for len(c.rest) == 0 {
-		if !c.chunks.Scan() {
+		if c.rejected != nil || !c.chunks.Scan() {
 			return 0, cmp.Or(c.err(), io.EOF)
 		}
-		c.rest = c.clean(c.chunks.Bytes())
+		chunk := c.chunks.Bytes()
+		if !c.allowsLoneCR {
+			c.rejected = plaintext.CheckLineEnds(chunk, c.lines+1)
+		}
+		c.lines += bytes.Count(chunk, []byte("\n"))
+		c.rest = c.clean(chunk)
 	}
 	n := copy(p, c.rest)
 	c.rest = c.rest[n:]
@@ -81,7 +90,7 @@ func (c *cleaner) err() error {
 	if errors.Is(c.chunks.Err(), bufio.ErrTooLong) {
 		return errLongForm
 	}
-	return c.chunks.Err()
+	return cmp.Or(c.rejected, c.chunks.Err())
 }
 
 // These match the end of one operation map and the beginning of the next. That of JSON can't be inside a string, which may quote EDN.

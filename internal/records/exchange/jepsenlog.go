@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // The lines of Jepsen's log, of Maelstrom's console and of history.txt: the process, the type, the function, the value,
@@ -49,6 +51,8 @@ var jepsenLog = format{
 	clean: plainLog,
 	looks: startsPlain,
 	read:  readLog,
+
+	allowsLoneCR: true, // logs quote the progress bars of other programs
 }
 
 // readLog takes the plain lines until it meets one of the logger, and then starts over with those.
@@ -60,6 +64,9 @@ func readLog(text io.Reader, in *importer) error {
 		line, _ := lines.ReadString('\n') // the caller reports errors of reading
 		if line == "" {
 			break
+		}
+		if hidesOperation(line) {
+			return fmt.Errorf("line %d: %w", number, plaintext.ErrLoneCR)
 		}
 		if form == plainLine && strings.Contains(line, "jepsen.util") {
 			if named = true; loggedLine.MatchString(strings.TrimRight(line, "\r\n")) {
@@ -81,6 +88,18 @@ func readLog(text io.Reader, in *importer) error {
 		return fmt.Errorf("no line of this log is an operation such as \"INFO  jepsen.util - 2\t:invoke\t:write\t4\"")
 	}
 	return wrong
+}
+
+// hidesOperation reports whether a lone CR joins an operation to other text in one line.
+func hidesOperation(line string) bool {
+	line = strings.TrimSpace(line)
+	if !strings.Contains(line, "\r") {
+		return false
+	}
+	return slices.ContainsFunc(strings.Split(line, "\r"), func(part string) bool {
+		part = strings.TrimSpace(part)
+		return plainLine.MatchString(part) || loggedLine.MatchString(part)
+	})
 }
 
 // startsPlain reports whether a text begins like history.txt.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // robustLeaseTTL is the seconds for which the tests ask leases: their reports do not say.
@@ -85,6 +86,10 @@ func robustFile[T any](report fs.FS, name string, each func(*T) error) error {
 	}
 	if err != nil {
 		return err
+	}
+	data = plaintext.Decode(data)
+	if err := plaintext.Check(data); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	for {

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -116,14 +116,14 @@ const baselineBytes = 64 << 20
 
 // ReadBaseline reads what WriteBaseline wrote.
 func ReadBaseline(r io.Reader) (runs []Run, err error) {
-	data, err := io.ReadAll(io.LimitReader(r, baselineBytes+1))
+	data, err := io.ReadAll(io.LimitReader(plaintext.NewReader(r), baselineBytes+1))
 	if err != nil {
 		return nil, fmt.Errorf("read baseline: %w", err)
 	}
 	if len(data) > baselineBytes {
 		return nil, fmt.Errorf("larger than %d MiB, so not a baseline from --write-baseline", baselineBytes>>20)
 	}
-	if data, err = history.PlainText(data); err != nil {
+	if err := plaintext.Check(data); err != nil {
 		return nil, fmt.Errorf("decode baseline: %w", err)
 	}
 	if len(bytes.TrimSpace(data)) == 0 {

@@ -10,10 +10,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // assignment matches a line of an env file. Its groups are the name, and the value in double quotes, in single quotes, or without any.
-var assignment = regexp.MustCompile(`(?m)^\x{feff}?[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:"([^"]*)"|'([^']*)'|(.*?)(?:[ \t]+#.*)?\s*$)`)
+var assignment = regexp.MustCompile(`(?m)^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:"([^"]*)"|'([^']*)'|(.*?)(?:[ \t]+#.*)?\s*$)`)
 
 // referable matches the names that a Compose file can use.
 var referable = regexp.MustCompile(`^[A-Za-z_]\w*$`)
@@ -42,7 +44,7 @@ func (p *Project) readEnvFiles() (all []variable) {
 }
 
 func variablesIn(text string) (all []variable) {
-	for _, match := range assignment.FindAllStringSubmatch(text, -1) {
+	for _, match := range assignment.FindAllStringSubmatch(string(plaintext.Decode([]byte(text))), -1) {
 		all = append(all, variable{name: match[1], value: cmp.Or(match[2], match[3], match[4])})
 	}
 	return all

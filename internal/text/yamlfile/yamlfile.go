@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // HasExtension reports whether a path ends in .yaml or .yml, in any case.
@@ -21,14 +23,14 @@ var (
 	tabIndent = regexp.MustCompile(`^[ -]*\t`)
 )
 
-const (
-	badCharacter  = "cannot start any token"
-	byteOrderMark = "\ufeff"
-)
+const badCharacter = "cannot start any token"
 
-// Explain returns the line, starting at 1, and the message for a syntax error in a text. It replaces the parser's message with a remedy if
-// the cause is a Markdown fence, a tab, or a value that needs quotes.
+// Explain returns the line, starting at 1, and the message for a syntax error in a decoded text. It replaces the parser's message with a
+// remedy if the cause is the encoding, a Markdown fence, a tab, or a value that needs quotes.
 func Explain(text string, err error) (line int, message string) {
+	if plaintext.StartsWithZero([]byte(text)) {
+		return 1, plaintext.ErrEncoding.Error()
+	}
 	line, message = 1, err.Error()
 	m := parserError.FindStringSubmatch(message)
 	if m == nil {
@@ -37,7 +39,7 @@ func Explain(text string, err error) (line int, message string) {
 	if message = m[2]; m[1] != "" {
 		line, _ = strconv.Atoi(m[1])
 	}
-	lines := strings.Split(strings.TrimPrefix(text, byteOrderMark), "\n")
+	lines := strings.Split(text, "\n")
 	line = min(line, len(lines))
 	if at := fenceIn(lines, line); at > 0 {
 		return at, "this line is a Markdown code fence: remove the fences, and any text outside of them"

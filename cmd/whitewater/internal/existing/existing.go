@@ -20,6 +20,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -221,7 +222,7 @@ func (e *Cluster) access() (etcd.Access, error) {
 		if err != nil {
 			return a, fmt.Errorf("--password-file: %w", err)
 		}
-		a.Password = strings.TrimRight(string(text), "\r\n")
+		a.Password = strings.TrimRight(string(plaintext.Decode(text)), "\r\n")
 	}
 	var err error
 	if a.TLS, err = e.Files.Load(); err != nil {
