@@ -23,7 +23,7 @@ func hasTitle(name, kind string) bool {
 
 // declaredKinds returns the constants of package broken, and the classes of crashes. The test of internal/dev/arch keeps checks to these.
 func declaredKinds(t *testing.T) []string {
-	file, err := parser.ParseFile(token.NewFileSet(), "internal/broken/broken.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "../internal/findings/broken/broken.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
