@@ -59,6 +59,8 @@ type DiskEvents struct {
 	WrittenBack bool
 	// MissesSyncs says that calls of sync and syncfs may not have reached the disk, so a power loss may drop what is durable on Linux.
 	MissesSyncs bool
+	// UnknownRanges says that a sync of a whole file may have been an msync of a part, so a power loss may keep what Linux would drop.
+	UnknownRanges bool
 }
 
 // Trial is what happened to a file.

@@ -17,6 +17,7 @@ const collectTimeout = 30 * time.Minute
 
 // Collect records what the members' files show, if the plan asks for evidence. Members that are stuck are also asked what they are doing.
 func Collect(ctx context.Context, run *live.Run, stuck bool) error {
+	accountForSyncs(run)
 	if !run.Plan.Evidence {
 		return nil
 	}

@@ -51,3 +51,17 @@ func accountForFiles(run *live.Run, all []history.Evidence) {
 		}
 	}
 }
+
+// accountForSyncs keeps a run from passing if a member's disk may have synced more than the member asked for.
+func accountForSyncs(run *live.Run) {
+	if run.Cluster.Disks == nil {
+		return
+	}
+	for _, node := range run.Cluster.Nodes {
+		if run.Cluster.Disks.Events(node).UnknownRanges {
+			run.Rec.AddCoverage(history.Coverage{Name: "sync-ranges", Node: node, Needed: 1,
+				Gap: fmt.Sprintf("Whitewater may not trace %s, so it can't see which part of a mapped file is synced; "+
+					"lower kernel.yama.ptrace_scope, or use --simulate", node)})
+		}
+	}
+}

@@ -2,8 +2,10 @@ package final
 
 import (
 	"context"
+	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -40,4 +42,21 @@ func TestFileCoverage(t *testing.T) {
 			expect(t, "gaps", m.gaps(), c.gaps)
 		})
 	}
+}
+
+// untracedDisks can't see the ranges of one member's syncs.
+type untracedDisks struct{ cluster.Disks }
+
+func (untracedDisks) Events(node history.NodeID) cluster.DiskEvents {
+	return cluster.DiskEvents{UnknownRanges: node == "n2"}
+}
+
+func TestUnknownSyncRangesBlockARun(t *testing.T) {
+	withModel(t, "untraced", func(t *testing.T, m *modelStore) {
+		m.Cluster.Disks = untracedDisks{}
+		expect(t, "error", Collect(t.Context(), m.Run, false), nil)
+		if gaps := m.gaps(); !strings.HasPrefix(gaps, "Whitewater may not trace n2,") {
+			t.Errorf("the gaps are %q", gaps)
+		}
+	})
 }

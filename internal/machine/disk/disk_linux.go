@@ -27,10 +27,12 @@ const (
 // Disk is the disk of one process, which may end and be started again. It is safe for concurrent use.
 type Disk struct {
 	Options
-	began time.Time
+	began    time.Time
+	readProc func(path string) ([]byte, error) // tests replace it, because root may read all of /proc
 
-	missesSyncs atomic.Bool // as in levers.DiskEvents
-	mappable    sync.Map    // the inode numbers of the files that are open for reading and writing on FUSE, by their handles
+	missesSyncs   atomic.Bool // as in levers.DiskEvents
+	unknownRanges atomic.Bool // likewise
+	mappable      sync.Map    // the inode numbers of the files that are open for reading and writing on FUSE, by their handles
 
 	mu       sync.Mutex // held while an operation takes effect
 	undo     undo
@@ -54,7 +56,7 @@ type Disk struct {
 
 // New returns the disk for a folder.
 func New(o Options) *Disk {
-	d := &Disk{Options: o, began: time.Now(), waiting: map[int]time.Time{},
+	d := &Disk{Options: o, began: time.Now(), readProc: os.ReadFile, waiting: map[int]time.Time{},
 		changed: make(chan struct{}), dead: make(chan struct{}), dark: make(chan struct{})}
 	d.undo.folder, d.undo.files = o.Undo, map[uint64]*file{}
 	d.undo.OpenRenames, d.undo.SavedName = true, d.undo.discard
@@ -104,7 +106,7 @@ func (d *Disk) Events() levers.DiskEvents {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	e := d.events
-	e.MissesSyncs = d.missesSyncs.Load()
+	e.MissesSyncs, e.UnknownRanges = d.missesSyncs.Load(), d.unknownRanges.Load()
 	for _, since := range d.waiting {
 		e.Longest = max(e.Longest, time.Since(since))
 	}

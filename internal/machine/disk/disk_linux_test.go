@@ -327,6 +327,28 @@ func TestSyncCoversMappings(t *testing.T) {
 	}
 }
 
+// The disk reports a sync that may be an msync, if it isn't allowed to read the call's range.
+func TestUnknownRanges(t *testing.T) {
+	for _, c := range []struct {
+		script          string
+		traceable, want bool
+	}{
+		{script: "grow a, msync a 1", traceable: true},
+		{script: "grow a, msync a 1", want: true},
+		{script: "grow a, grow b, poke b one, datasync a, sync b"},
+	} {
+		tr := newTrial(t)
+		if !c.traceable {
+			tr.readProc = func(string) ([]byte, error) { return nil, syscall.EPERM }
+		}
+		tr.start(strings.Split(c.script, ", ")...)
+		tr.until("done")
+		if got := tr.Events().UnknownRanges; got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
 // What was written is in mappings of the file at once, also while others read it. Databases rely on that.
 func TestMapped(t *testing.T) {
 	tier.Slow(t, "it writes thousands of times through FUSE")

@@ -4,9 +4,12 @@ package disk
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -15,15 +18,20 @@ import (
 )
 
 // msyncRange returns the part of a file that a thread is syncing with msync. The kernel sends that as an fdatasync without a range, so
-// it comes from the arguments of the call in which the thread waits. The length is 0 if that is another call, or if it can't be read.
+// it comes from the arguments of the call in which the thread waits. The length is 0 if that is another call, or if it can't be read. The
+// latter may hide a missing sync, so the disk's events report it.
 func (h *handle) msyncRange(ctx context.Context, thread int) (offset, length int64) {
 	inode, isMappable := h.disk.mappable.Load(h)
 	if !isMappable {
 		return 0, 0
 	}
+	call, err := h.disk.currentCall(ctx, thread)
+	if errors.Is(err, fs.ErrPermission) && mayHaveMapped(thread, inode.(uint64)) {
+		h.disk.unknownRanges.Store(true)
+	}
 	var number int
 	var address, size int64
-	if _, err := fmt.Sscanf(currentCall(ctx, thread), "%d %v %v", &number, &address, &size); err != nil || number != syscall.SYS_MSYNC {
+	if _, err := fmt.Sscanf(call, "%d %v %v", &number, &address, &size); err != nil || number != syscall.SYS_MSYNC {
 		return 0, 0
 	}
 	page := int64(os.Getpagesize())
@@ -42,16 +50,23 @@ func (h *handle) msyncRange(ctx context.Context, thread int) (offset, length int
 	return from, to - from
 }
 
+// mayHaveMapped reports whether a thread has a shared mapping of a file, or may have one that Whitewater isn't allowed to see.
+func mayHaveMapped(thread int, inode uint64) bool {
+	mappings, err := mappingsOf(thread)
+	return errors.Is(err, fs.ErrPermission) || slices.ContainsFunc(mappings, func(m mapping) bool { return m.inode == inode })
+}
+
 // currentCall returns the system call in which a thread waits, as in proc_pid_syscall(5). A thread that has just sent its request may not
 // be asleep yet.
-func currentCall(ctx context.Context, thread int) (call string) {
+func (d *Disk) currentCall(ctx context.Context, thread int) (call string, err error) {
 	const pause, patience = 20 * time.Microsecond, time.Second
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience) // a signal to the thread doesn't end its sync
 	defer cancel()
 	_ = sleep.Until(ctx, pause, func() bool { // after that time, the call stays unknown
-		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/syscall", thread)) // it may have ended, or not be dumpable
+		var text []byte
+		text, err = d.readProc(fmt.Sprintf("/proc/%d/syscall", thread))
 		call = string(text)
 		return !strings.HasPrefix(call, "running")
 	})
-	return call
+	return call, err
 }
