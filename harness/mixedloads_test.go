@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -47,18 +46,7 @@ func (c clientByKind) Do(ctx context.Context, r history.Request) history.Result 
 
 // runMixed runs a scenario in virtual time on a store whose reads and writes take so long, and judges some claims.
 func runMixed(t *testing.T, s *scenarios.Scenario, read, write time.Duration, stated ...string) (h *history.History, sum *reports.Summary) {
-	driver := cluster.Driver{Name: "slow", Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
-		c, err := memkv.Driver.Launch(ctx, spec)
-		if err != nil {
-			return nil, err
-		}
-		dial := c.Dial
-		c.Dial = func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-			client, err := dial(ctx, node)
-			return clientByKind{client, read, write}, err
-		}
-		return c, nil
-	}}
+	driver := withClients("slow", func(client cluster.Client) cluster.Client { return clientByKind{client, read, write} })
 	options := reports.Options{Planned: plans.Expected(s.Load), PlannedFor: plans.ExpectedFor(s.Load)}
 	for _, expr := range stated {
 		c, err := claims.Parse(expr)

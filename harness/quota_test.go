@@ -10,7 +10,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -69,15 +68,11 @@ func (f *filling) run(t *testing.T, quota Quota, change func(*scenarios.Load)) *
 	if change != nil {
 		change(&s.Load)
 	}
-	driver := cluster.Driver{Name: "memkv", Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
-		c, err := memkv.Driver.Launch(ctx, spec)
+	filling := withClients("memkv", func(client cluster.Client) cluster.Client { return fillingClient{client, f} })
+	driver := cluster.Driver{Name: filling.Name, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		c, err := filling.Launch(ctx, spec)
 		if err != nil {
 			return nil, err
-		}
-		dial := c.Dial
-		c.Dial = func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
-			client, err := dial(ctx, node)
-			return fillingClient{client, f}, err
 		}
 		c.Capacity = f.capacity
 		return c, nil

@@ -27,7 +27,12 @@ func (c slowClient) Do(ctx context.Context, r history.Request) history.Result {
 }
 
 func slowDriver(delay time.Duration) cluster.Driver {
-	return cluster.Driver{Name: "slow", Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+	return withClients("slow", func(client cluster.Client) cluster.Client { return slowClient{client, delay} })
+}
+
+// withClients returns a driver for the in-memory store that wraps each of its clients.
+func withClients(name string, wrap func(cluster.Client) cluster.Client) cluster.Driver {
+	return cluster.Driver{Name: name, Launch: func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 		c, err := memkv.Driver.Launch(ctx, spec)
 		if err != nil {
 			return nil, err
@@ -35,7 +40,7 @@ func slowDriver(delay time.Duration) cluster.Driver {
 		dial := c.Dial
 		c.Dial = func(ctx context.Context, node history.NodeID) (cluster.Client, error) {
 			client, err := dial(ctx, node)
-			return slowClient{client, delay}, err
+			return wrap(client), err
 		}
 		return c, nil
 	}}

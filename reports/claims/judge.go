@@ -166,7 +166,6 @@ func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
 	}
 	j.proveByErrors(f)
 	j.conclude(j.evidence())
-	j.Stalled = j.Verdict == Inconclusive && j.omitted.stalls.Share > j.omitted.withheld && j.Why == j.omitted.why()
 	j.trimInterval(f.Recording)
 	j.markWithheld(f)
 	if c.To > 0 {
@@ -228,6 +227,7 @@ func (j *Judged) conclude(e bounds.Evidence) {
 	j.Verdict = Verdict(decided)
 	if reason != nil {
 		j.Why, j.Busy, j.Limited = reason.Why, reason.Cause == bounds.Machine, reason.Cause == bounds.Whitewater
+		j.Stalled = reason.Cause == bounds.Omission
 	}
 	if j.Verdict != Inconclusive || reason.Cause != bounds.Measurement {
 		j.Longer = 0

@@ -25,7 +25,7 @@ func (j *Judged) leaderGap(f Facts) {
 	}
 	j.exactly(float64(atMost))
 	if f.Gaps != nil {
-		j.boundLeaderGap(f.Gaps(j.Claim))
+		j.boundLeaderGap(f)
 	}
 	if j.Unit == Elections {
 		timeout := float64(f.ElectionTimeout)
@@ -33,11 +33,9 @@ func (j *Judged) leaderGap(f Facts) {
 	}
 }
 
-func (j *Judged) boundLeaderGap(proven []Recovery) {
-	j.Lo = 0
-	for _, gap := range proven {
-		j.Lo, j.Hi = max(j.Lo, gap.lower()), max(j.Hi, gap.upper())
-	}
+func (j *Judged) boundLeaderGap(f Facts) {
+	lower, upper, _ := f.longestGap(j.Claim) // without a proven gap, both are 0
+	j.Lo, j.Hi = lower, max(j.Hi, upper)
 	if math.IsInf(j.Hi, 1) {
 		j.Value, j.AtLeast, j.spread = j.Lo, true, "the run ended without a leader"
 		return

@@ -104,7 +104,11 @@ func (j *Judged) doubtOmission(f Facts) {
 		own, base := &j.sides[0], &j.sides[1]
 		where = bounds.Between(own.complete.Lo/base.complete.Hi, own.complete.Hi/base.complete.Lo)
 	}
-	j.doubt(bounds.Scope, where, o.why())
+	cause := bounds.Scope
+	if o.stalls.Share > o.withheld && o.stalls.Share >= o.unasked {
+		cause = bounds.Omission
+	}
+	j.doubt(cause, where, o.why())
 }
 
 // withOmitted returns the range of the claim's figure for all requests, given its range for those that were sent. Withheld requests may have
@@ -140,14 +144,24 @@ func (j *Judged) shiftedQuantile(f Facts, fast, slow, slowest float64) bounds.Ra
 	h, q := j.histogram(f), j.Metric.Quantile
 	served := float64(h.Count()) / float64(max(1, h.Count()+j.rejected(f)))
 	where := bounds.Range{Hi: max(slowest, float64(h.Quantile(q)))}
-	// Rejected requests have no latency, so the withheld ones are a larger share of those that have one.
-	if fast /= fast + (1-fast)*served; q > fast {
-		where.Lo = float64(h.Quantile((q - fast) / (1 - fast)))
+	if rank := LowestRank(q, fast, served); rank > 0 {
+		where.Lo = float64(h.Quantile(rank))
 	}
 	if rank := q / ((1 - slow) * served); rank < 1 && h.Exact(rank) {
 		where.Hi = min(where.Hi, float64(h.Quantile(rank)))
 	}
 	return where
+}
+
+// LowestRank returns the rank that a quantile of all requests has among the measured latencies, if a missing share of the requests were the
+// fastest. It is 0 if the quantile would then be a missing request. served is the share of the sent requests that have a latency.
+func LowestRank(q, missing, served float64) float64 {
+	// Rejected requests have no latency, so the missing ones are a larger share of those that have one.
+	fastest := missing / (missing + (1-missing)*served)
+	if q <= fastest || math.IsNaN(fastest) {
+		return 0
+	}
+	return (q - fastest) / (1 - fastest)
 }
 
 // markWithheld replaces the value with a bound, if withheld requests could have changed it notably. It also notes the range for a ratio.

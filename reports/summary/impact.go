@@ -40,13 +40,13 @@ func (t *faultTally) impactOf(i int, of *Tally) (im Impact) {
 	missing += (1 - missing) * unsent / (unsent + float64(sum.sent))
 	im.ErrorRate = &units.Quantity{Unit: units.Share, Value: float64(sum.errors) / float64(sum.sent) * (1 - missing), AtLeast: missing > 0}
 
-	// Those that were refused have no latency, so the missing ones are a larger share of the rest.
-	fastest := missing / (missing + (1-missing)*float64(sum.latencies.Count())/float64(sum.sent))
+	served := float64(sum.latencies.Count()) / float64(sum.sent)
 	quantile := func(q float64) (time.Duration, *units.Quantity) {
-		if !sum.latencies.Supports(q) || q <= fastest {
+		rank := claims.LowestRank(q, missing, served)
+		if !sum.latencies.Supports(q) || rank == 0 {
 			return 0, nil
 		}
-		took, atLeast := sum.latencies.Quantile((q - fastest) / (1 - fastest))
+		took, atLeast := sum.latencies.Quantile(rank)
 		return took, &units.Quantity{Unit: units.Time, Value: took.Seconds(), AtLeast: atLeast || missing > 0}
 	}
 	im.p90, im.P90 = quantile(.9)

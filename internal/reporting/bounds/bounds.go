@@ -49,6 +49,7 @@ type Cause uint8
 const (
 	Measurement Cause = iota // chance, or too little data
 	Scope                    // a part of what the claim is about wasn't observed
+	Omission                 // a closed loop sent few requests while the store stalled
 	Lateness                 // the load generator may have added to the figure
 	Machine                  // it kept the run waiting
 	Whitewater               // it was the limit
