@@ -1,4 +1,4 @@
-// Package arch checks design rules: which package may import which, which calls are banned, who may compare names, and how large a
+// Package arch checks design rules: which package may import which, what it may export, which calls are banned, who may compare names, and how large a
 // file may be. Its test checks the whole tree, so that the documentation of the design stays true.
 //
 // # Compatibility
@@ -11,6 +11,7 @@
 //   - The files of a run: the tests of reports.
 //   - Stored runs: every command opens the runs in cmd/whitewater/testdata/stored, which release 0.1.0 wrote.
 //   - Stored hunts: internal/search/hunt/testdata has a hunt that release 0.2.0 wrote.
+//   - The Go names that the manual shows: the test of internal/dev/documented.
 //
 // Before a release, raise the constant release in cmd/whitewater/version.go.
 package arch
