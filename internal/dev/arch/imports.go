@@ -28,8 +28,10 @@ var layers = []layer{
 		{dir: "internal/runner", extends: "internal/search"},
 		{dir: "internal/reporting/serve", imports: "history reports store internal/reporting internal/text"},
 	}},
-	{"runs", []part{
+	{"many runs", []part{
 		{dir: "internal/search", extends: "internal/simulation"},
+	}},
+	{"one run", []part{
 		{dir: "internal/simulation", extends: "harness", imports: "internal/source"},
 		{dir: "internal/simulation/inside", extends: "harness", imports: "internal/simulation"},
 		{dir: "harness", imports: "history cluster workloads nemesis checker reports scenarios store internal/capability internal/findings internal/fit " +
@@ -122,23 +124,26 @@ func resolve(layers []layer) map[string][]string {
 
 // notFor has exceptions from layers. The longest matching name applies.
 var notFor = map[string][]string{
-	"harness":                 {"cluster/etcd", "internal/stores/drivers", "cluster/memkv", "harness/campaign"}, // its tests need no etcd
-	"internal/simulation":     {"cluster/etcd/member", "internal/stores/drivers", "harness/campaign"},
-	"harness/campaign":        {"cluster/etcd/member", "internal/stores/drivers"},
-	"internal/search":         {"cluster/etcd/member", "internal/stores/drivers"},
-	"internal/runner":         {"cluster/etcd/member", "internal/stores/drivers", "internal/places/kube", "internal/places/sites"}, // Go tests link it
-	"cluster/etcd":            kindsOfMachines,
-	"internal/stores/target":  kindsOfMachines,
-	"internal/stores/members": {"internal/places/hosts", "internal/places/kube", "internal/places/sites"},
-	"cluster/clients/program": everything,                                                                                                                          // client programs in other modules import it
-	"scenarios":               {"cluster/etcd", "internal/stores/drivers", "cluster/memkv", "cluster/clients", "internal/stores/members", "internal/places/hosts"}, // they describe clusters
+	"harness":          {"cluster/etcd", "cluster/memkv", "harness/campaign", "internal/stores/drivers"}, // its tests need no etcd
+	"harness/campaign": builtInStores,
+	"internal/search":  builtInStores,
+	"internal/runner":  builtInStores, // Go tests link it
+
+	"internal/simulation": append([]string{"harness/campaign"}, builtInStores...),
+
+	// A driver can't ask where its members run.
+	"cluster/etcd":           {"cluster/local"},
+	"internal/stores/target": {"cluster/local"},
+
+	// Client programs in other modules import it.
+	"cluster/clients/program": {"history", "cluster", "internal"},
+
+	// They only describe clusters.
+	"scenarios": {"cluster/etcd", "cluster/memkv", "cluster/clients", "internal/stores/drivers", "internal/stores/members"},
 }
 
-// everything is all that the packages below cluster could otherwise import.
-var everything = []string{"history", "cluster", "internal"}
-
-// kindsOfMachines are the packages that a driver can't import, so that it can't ask where its members run.
-var kindsOfMachines = []string{"cluster/local", "internal/places/hosts", "internal/places/kube", "internal/places/sites", "internal/simulation/simulated"}
+// builtInStores are the packages that link etcd's server.
+var builtInStores = []string{"cluster/etcd/member", "internal/stores/drivers"}
 
 // doors lists the only packages that may import each dependency, so that replacing a dependency changes only one
 // folder. The longest matching name applies.

@@ -2,6 +2,7 @@ package arch
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,41 +19,35 @@ func TestNoPartListsAHigherLayer(t *testing.T) {
 	}
 }
 
-// The diagram of the layers is the table that TestTree enforces. WHITEWATER_UPDATE=1 rewrites it.
+// The diagram has the layers that TestTree enforces. WHITEWATER_UPDATE=1 rewrites it.
 func TestDiagramOfLayers(t *testing.T) {
-	const width, margin = 160, 44
+	const width, margin = 160, 15
 	var diagram strings.Builder
 	for _, l := range layers {
-		name := l.name
-		for _, p := range l.parts {
-			line := fmt.Sprintf("%-15s %-*s", name, margin-16, p.dir)
-			for _, word := range strings.Fields(describeImports(p)) {
-				if len(line)+len(word) >= width {
-					diagram.WriteString(line + "\n")
-					line = strings.Repeat(" ", margin)
-				}
-				line += " " + word
+		line := fmt.Sprintf("%-*s", margin, l.name)
+		for _, word := range strings.Fields(describeParts(l)) {
+			if len(line)+len(word) >= width {
+				diagram.WriteString(line + "\n")
+				line = strings.Repeat(" ", margin)
 			}
-			diagram.WriteString(strings.TrimRight(line, " ") + "\n")
-			name = ""
+			line += " " + word
 		}
+		diagram.WriteString(line + "\n")
 	}
 	tier.UpToDate(t, "../../../docs/maintainers/ARCHITECTURE.md", "layers", "```\n"+diagram.String()+"```\n")
 }
 
-// describeImports returns a list such as "cluster+ nemesis internal/{seed text}".
-func describeImports(p part) string {
+// describeParts returns a list such as "cluster nemesis internal/{seed text}".
+func describeParts(l layer) string {
 	var words, internal []string
-	if p.extends != "" {
-		words = append(words, p.extends+"+")
-	}
-	for _, dir := range strings.Fields(p.imports) {
-		if name, ok := strings.CutPrefix(dir, "internal/"); ok {
+	for _, p := range l.parts {
+		if name, ok := strings.CutPrefix(p.dir, "internal/"); ok {
 			internal = append(internal, name)
 		} else {
-			words = append(words, dir)
+			words = append(words, p.dir)
 		}
 	}
+	slices.Sort(internal)
 	switch {
 	case len(internal) == 1:
 		words = append(words, "internal/"+internal[0])
