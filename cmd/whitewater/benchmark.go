@@ -154,7 +154,7 @@ func (b *benchmarkCommand) defaults(cmd *cobra.Command, l *scenarios.Load) {
 	if l.Workloads == nil {
 		l.Workloads = own.Workloads
 	}
-	if changed("duration") || changed("time-limit") {
+	if changed("duration") {
 		l.Total = 0
 	}
 	if l.Rate > 0 || changed("rate") { // an open loop must not wait for its one client

@@ -48,8 +48,6 @@ func compareCommand(a *app) *cobra.Command {
 	markdown := cmd.Flags().String("markdown", "", "also write the comparison in Markdown to this file")
 	allow := allowFlag(cmd, "outcomes that also exit 0: unknown (undecided), claim (a regression, or a missed claim)")
 	baseline := cmd.Flags().String("write-baseline", "", "save the BASE runs to this baseline file, instead of comparing")
-	cmd.Flags().StringVar(baseline, "save-baseline", "", "the same as --write-baseline")
-	must(cmd.Flags().MarkHidden("save-baseline"))
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		limit, err := toleranceOf(*tolerance)
 		if err != nil {

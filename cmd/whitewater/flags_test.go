@@ -41,7 +41,7 @@ var trials = map[string]string{
 	"hosts": "hosts.yaml", "kube": "staging", "namespace": "tests", "image": "busybox", "pods": "2", "generators": "2", "simulate": "true",
 	// The load
 	"workload": "kv", "mix": "read=1,write=1", "rate": "77/s", "stage": "1s:10/s", "arrival": "constant", "bench --arrival": "poisson",
-	"clients": "7", "concurrency": "7", "conns": "2", "duration": "40s", "time-limit": "40", "warmup": "7s", "total": "100", "timeout": "7s",
+	"clients": "7", "conns": "2", "duration": "40s", "warmup": "7s", "total": "100", "timeout": "7s",
 	"consistency": "s", "judge": "serializable", "live-keys": "7", "ops-per-key": "7", "key-size": "70", "val-size": "70", "target-leader": "true",
 	"key-space-size": "7 with --workload=puts", "sequential-keys": "true with --workload=puts", "ttl": "7s with --workload=lease",
 	"hold": "7s with --workload=lock", "limit": "7 with --workload=ranges", "rw-ratio": "7 with --workload=txn-mixed", "txn-ops": "7 with --workload=stm",
@@ -68,7 +68,7 @@ var trials = map[string]string{
 	// Several runs
 	"bench --base": "3.6.4", "bench --tolerance": "7% with --base=3.6.4",
 	"repeat": "2", "until-fail": "true", "budget": "1ns", "runs": "2", "shard": "1/2", "interleave": "true", "list": "true",
-	"axis": "load.timeout=3s,7s", "seeds": "3", "save-baseline": "$OUT/file",
+	"axis": "load.timeout=3s,7s", "seeds": "3",
 	"good": "3.5.20", "bad": "3.5.11", "check": "watch", "finding": "lost", "max-runs": "1",
 	"schedule": "true", "attempts": "7 with --schedule", "shrink --budget": "1ns with --schedule", "shrink --keep": "always with --schedule",
 	"shrink --metrics-addr": "127.0.0.1:0 with --schedule", "shrink --quiet": "true beside --schedule", "shrink --progress": "json beside --schedule",

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -107,9 +106,6 @@ func scenarioEntries() (all []entry, err error) {
 	return all, nil
 }
 
-// catalogAliases are other names of catalogs.
-var catalogAliases = map[string]string{"nemeses": "faults", "checkers": "checks"}
-
 func listCommand(a *app) *cobra.Command {
 	var kinds []string
 	for _, c := range catalogs {
@@ -123,7 +119,7 @@ func listCommand(a *app) *cobra.Command {
 	}
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		i := slices.Index(kinds, cmp.Or(catalogAliases[args[0]], args[0]))
+		i := slices.Index(kinds, args[0])
 		if i < 0 {
 			return usage(scenarios.Unknown("catalog", args[0], kinds))
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/runner"
-	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -56,10 +55,6 @@ func (o *overrides) addAll(cmd *cobra.Command, lists ...[]runner.Flag) {
 		flag := cmd.Flags().VarPF(value, f.Name, f.Short, cmp.Or(f.Doc, doc))
 		if value.Type() == "bool" {
 			flag.NoOptDefVal = "true"
-		}
-		if f.Alias != "" {
-			alias := &overrideValue{o: o, flag: f.Alias, path: f.Path, form: form, seconds: f.Alias == "time-limit"}
-			cmd.Flags().VarPF(alias, f.Alias, "", "the same as --"+f.Name).Hidden = true
 		}
 		if f.Path == "target.name" {
 			node := &overrideValue{o: o, flag: "maelstrom", path: f.Path, form: "command", prefix: scenarios.MaelstromPrefix}
@@ -130,7 +125,6 @@ type overrideValue struct {
 	o                *overrides
 	flag, path, form string
 	list             string // the names so far, if the field is a list of names
-	seconds          bool   // bare numbers are seconds
 	prefix           string // comes before the value in the field
 	differs          bool   // it was set to something other than the default
 }
@@ -167,13 +161,6 @@ func (v *overrideValue) Set(text string) error {
 			text = v.list + "," + text
 		}
 		v.list = text
-	}
-	if v.seconds {
-		var s units.Seconds
-		if err := s.Set(text); err != nil {
-			return err
-		}
-		text = s.String()
 	}
 	tried := scenarios.Default()
 	err := runner.FlagOf(v.path).Apply(tried, text, v.o.names)

@@ -155,17 +155,9 @@ func TestNoClaims(t *testing.T) {
 	}
 }
 
-// Bare seconds are a duration only under the name that Jepsen gave it.
-func TestTimeLimit(t *testing.T) {
+// A duration needs its unit.
+func TestBareSecondsAreRefused(t *testing.T) {
 	o := newOverrides(names())
-	limit := &overrideValue{o: o, path: "load.duration", seconds: true}
-	if err := limit.Set("60"); err != nil {
-		t.Fatal(err)
-	}
-	s := scenarios.Default()
-	if err := o.apply(s, false); err != nil || s.Load.Duration.Seconds() != 60 {
-		t.Errorf("%v, %v", s.Load.Duration, err)
-	}
 	if (&overrideValue{o: o, path: "load.duration"}).Set("60") == nil {
 		t.Error("60 is no duration")
 	}

@@ -9,7 +9,6 @@ import (
 // Flag sets a field of the scenario. It takes the values that a file does, and has the field's description.
 type Flag struct {
 	Name, Short string
-	Alias       string // another name, as other tools call it
 	Path        string // of the field
 	Doc, Form   string // in place of the field's
 	List        bool   // if it is repeated, its values are joined with commas
@@ -61,10 +60,10 @@ var LoadFlags = []Flag{
 	{Name: "stage", Path: "load.stages", Form: "DURATION:RATE", set: addStage, needs: pacedWorkload,
 		Doc: "ramp the rate during the measured load: 30s:1000/s ramps linearly to 1000/s over 30 s; may be repeated"},
 	{Name: "arrival", Path: "load.arrival", needs: both(pacedWorkload, openLoop)},
-	{Name: "clients", Alias: "concurrency", Path: "load.clients", needs: both(generatedLoad, clientPerWorkload)},
+	{Name: "clients", Path: "load.clients", needs: both(generatedLoad, clientPerWorkload)},
 	{Name: "conns", Path: "load.conns", needs: both(generatedLoad, clientPerConnection)},
 	{Name: "failover", Path: "load.failover", needs: generatedLoad},
-	{Name: "duration", Alias: "time-limit", Path: "load.duration", needs: timedLoad},
+	{Name: "duration", Path: "load.duration", needs: timedLoad},
 	{Name: "warmup", Path: "load.warmup", needs: timedLoad},
 	{Name: "total", Path: "load.total",
 		Doc: "measure exactly this many operations; the verdict is UNKNOWN if --duration expires first"},

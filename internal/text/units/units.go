@@ -228,25 +228,6 @@ func (p *Period) String() string { return FormatDuration(time.Duration(*p)) }
 // Type implements pflag.Value.
 func (p *Period) Type() string { return "duration" }
 
-// Seconds is a duration that may also be a plain number of seconds, like Jepsen's --time-limit.
-type Seconds time.Duration
-
-// Set implements pflag.Value.
-func (s *Seconds) Set(text string) error {
-	if n, err := strconv.ParseUint(text, 10, 31); err == nil {
-		*s = Seconds(time.Duration(n) * time.Second)
-		return nil
-	}
-	d, err := ParseDuration(text)
-	*s = Seconds(d)
-	return err
-}
-
-func (s *Seconds) String() string { return FormatDuration(time.Duration(*s)) }
-
-// Type implements pflag.Value.
-func (s *Seconds) Type() string { return "seconds" }
-
 // plain parses a finite number of at least 0, without exponent, sign, or hexadecimal digits.
 func plain(text string) (float64, error) {
 	if strings.Trim(text, "0123456789.") != "" {
