@@ -7,8 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// WithLines adds the gaps that only exist as Lines to some entries. Runs of release 0.5.0 and before have stored nothing else, and programs
-// that use its API may still pass them.
+// WithLines adds the gaps that only exist as Lines to some entries. Runs of release 0.5.0 and before have stored nothing else.
 func WithLines(entries []history.Coverage, lines []string) []history.Coverage {
 	all, printed := slices.Clone(entries), Lines(entries)
 	for _, line := range lines {

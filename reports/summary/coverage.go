@@ -8,7 +8,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -16,7 +15,7 @@ import (
 
 // Coverage returns the run's coverage record: the evidence that each check and fault needed, and what it got.
 func (s *Summary) Coverage() []history.Coverage {
-	return slices.Concat(s.coverage, capability.WithLines(s.Gaps, s.Forbidden))
+	return slices.Concat(s.coverage, s.Gaps)
 }
 
 // Untested returns the gaps that don't decide the verdict, as "SUBJECT: REASON". The others are the reasons for UNKNOWN.

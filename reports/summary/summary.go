@@ -10,7 +10,6 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
@@ -90,7 +89,6 @@ type Summary struct {
 	Compared    []Difference
 	Baseline    string             // what Compared is against
 	Gaps        []history.Coverage // as in Options
-	Forbidden   []string           // the same, as text
 	Report      string
 	Files       []File
 	Kept        int64 // bytes of the members' data in the run's folder
@@ -138,7 +136,6 @@ type Options struct {
 	Compared    []Difference
 	Baseline    string
 	Gaps        []history.Coverage // what the store or this machine doesn't allow, as entries of the coverage record
-	Forbidden   []string           // more of that, as "NAMES: REASON"
 	Report      string             // the report's path, as the terminal shows it
 	Files       []File
 	Counted     int // operations that the caller counted and left out of the history, so that none is measured
@@ -230,12 +227,11 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	h := t.stream.Outline
 	withRequests := t.requests.In(h)
 	results, accepted := opts.Accepts.apply(withRequests, results)
-	skipped := capability.WithLines(opts.Gaps, opts.Forbidden)
 	s := &Summary{
 		Program: opts.Program, Meta: h.Meta, Expect: cmp.Or(opts.Expect, "pass"), Checks: results, Latency: t.recording,
 		Total: cmp.Or(opts.Counted, t.recorded), Counted: opts.Counted > 0,
 		Fidelity: opts.Fidelity, Gauges: opts.Gauges, Space: opts.Space, Reproduce: opts.Reproduce, Compared: opts.Compared,
-		Baseline: opts.Baseline, Gaps: skipped, Forbidden: capability.Lines(skipped), Report: opts.Report, Files: opts.Files, Work: opts.Work, Profile: opts.Profile,
+		Baseline: opts.Baseline, Gaps: opts.Gaps, Report: opts.Report, Files: opts.Files, Work: opts.Work, Profile: opts.Profile,
 	}
 	s.AfterLoad, s.leaderGaps = faultsAfterLoad(h), t.service.gaps.finish()
 	s.Leaderless = s.leaderGaps.proven

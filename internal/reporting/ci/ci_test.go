@@ -15,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/dev/example"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
@@ -66,7 +67,7 @@ func violated(t *testing.T) *summary.Summary {
 	t.Helper()
 	h := example.Run(example.Options{Seed: 42, Faults: true})
 	opts := options(t, "read.p99{quiet} < 25ms", "recovery.max < 2s", "read.p99{quiet} < 1.94ms")
-	opts.Forbidden = []string{"clock: no CAP_SYS_TIME"}
+	opts.Gaps = []history.Coverage{{Fault: "clock", Name: capability.PossibleEntry, Needed: 1, Optional: true, Gap: "no CAP_SYS_TIME"}}
 	return summary.Summarise(h, example.Violated(h), opts)
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/dev/example"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/reporting/metrics"
@@ -60,7 +61,8 @@ func everyMetric(t *testing.T) (live, file string) {
 	for i := range h.Ops {
 		during.Add([]history.Record{{Return: &h.Ops[i]}})
 	}
-	s := summary.Summarise(h, example.Passed(h), summary.Options{Forbidden: []string{"disk: no FUSE"}, Claims: []claims.Claim{claim}})
+	gap := history.Coverage{Fault: "disk", Name: capability.PossibleEntry, Needed: 1, Optional: true, Gap: "no FUSE"}
+	s := summary.Summarise(h, example.Passed(h), summary.Options{Gaps: []history.Coverage{gap}, Claims: []claims.Claim{claim}})
 	var served, written bytes.Buffer
 	err = errors.Join(during.Write(&served), metrics.Write(&written, s))
 	s.Work = &work.Counts{Values: map[string]float64{work.Metrics()[0].Name(): 1}}

@@ -66,7 +66,7 @@ func (h *Hunt) coverage() []history.Coverage {
 				Gap: fmt.Sprintf("no cluster of %s has started", verdict.Count(nodes, "member"))})
 		}
 	}
-	all = slices.Concat(all, h.skippedSeeds(), skipped(h.opts.Space))
+	all = slices.Concat(all, h.skippedSeeds(), h.opts.Space.Gaps)
 	all = append(all, h.unmetRequests(all)...)
 	for i := range all {
 		if !all[i].Short() {
@@ -105,11 +105,6 @@ func (h *Hunt) skippedSeeds() (gaps []history.Coverage) {
 		gaps = append(gaps, history.Coverage{Name: "seed-files", Needed: 1, Optional: true, Gap: gap})
 	}
 	return gaps
-}
-
-// skipped returns what a space lacks because of the store or the machine.
-func skipped(space *Space) []history.Coverage {
-	return capability.WithLines(space.Gaps, space.Untested)
 }
 
 // ownCoverage returns what the hunt needs as a whole. A few runs without a verdict don't keep it from passing.

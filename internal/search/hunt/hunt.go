@@ -119,7 +119,7 @@ func Open(opts Options) (_ *Hunt, err error) {
 	if state.Build != opts.Build {
 		state.Build = ""
 	}
-	state.Untested, state.Verdict, state.Reason = capability.Lines(skipped(opts.Space)), "", ""
+	state.Untested, state.Verdict, state.Reason = capability.Lines(opts.Space.Gaps), "", ""
 	h := &Hunt{opts: opts, state: state, lock: lock, running: map[*scenarios.Scenario]*Finding{}}
 	if h.others, err = opts.Store.hunts(); err != nil {
 		return nil, err

@@ -84,15 +84,12 @@ func (s *Series) withMissing() (all []*summary.Summary) {
 	return all
 }
 
-// skipped returns all that the store or this machine doesn't allow.
-func (s *Series) skipped() []history.Coverage { return capability.WithLines(s.Gaps, s.Untested) }
-
-// untested returns that as text.
-func (s *Series) untested() []string { return capability.Lines(s.skipped()) }
+// untested returns, as text, all that the store or this machine doesn't allow.
+func (s *Series) untested() []string { return capability.Lines(s.Gaps) }
 
 // skippedWithoutRun returns the part of it that no run reports.
 func (s *Series) skippedWithoutRun() []history.Coverage {
-	return slices.DeleteFunc(s.skipped(), func(gap history.Coverage) bool {
+	return slices.DeleteFunc(slices.Clone(s.Gaps), func(gap history.Coverage) bool {
 		return slices.ContainsFunc(s.Runs(), func(run *summary.Summary) bool { return slices.Contains(run.Coverage(), gap) })
 	})
 }

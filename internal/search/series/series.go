@@ -20,9 +20,8 @@ type Series struct {
 	UntilFail bool   // stop after the first run that doesn't pass
 	Replays   string // the run whose violation is expected to show again; "" = none
 	Again     string // the command that runs the series again, without a budget; "" = there is none
-	// Gaps says what the store or this machine doesn't allow, as entries of a coverage record. Untested has more of that, as text.
+	// Gaps says what the store or this machine doesn't allow, as entries of a coverage record.
 	Gaps       []history.Coverage
-	Untested   []string
 	Impossible []string // the names of the cells that this machine or a simulation doesn't allow; they keep the series from passing
 	Allow      []string // with "unknown", jobs that were not begun or are impossible don't keep the series from passing
 	Page       *Page    // shows all cells of a matrix; nil = there is none

@@ -37,9 +37,8 @@ type Space struct {
 	PowerCuts bool
 	// NoDisks says that members can't have their own disks, so no fault can wait for a file operation.
 	NoDisks bool
-	// Gaps says what the space lacks because of the store or this machine, as entries of a coverage record. Untested has more of that, as text.
-	Gaps     []history.Coverage
-	Untested []string
+	// Gaps says what the space lacks because of the store or this machine, as entries of a coverage record.
+	Gaps []history.Coverage
 	// Requested has what the user has named: faults, checks, and "workload NAME". A result spells out the gaps with these subjects.
 	Requested []string
 	// Cancels says that Whitewater's own client of etcd sends the load, so that requests can be cancelled.
