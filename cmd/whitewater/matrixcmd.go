@@ -117,8 +117,10 @@ func matrixRun(a *app) *cobra.Command {
 			"The result has the tables of a single run, with a column for each setting that varies. An HTML page below\n" +
 			"--store plots them, and --json has all metrics. To test a difference for significance, use six seeds, and then\n" +
 			"`whitewater compare FIELD=VALUE FIELD=OTHER`.\n\n" +
-			"--axis and --etcd need no file: without one, they run the named scenarios (default: " + scenarios.DefaultName + ").",
+			"Name either one matrix file, or scenarios: built-in ones or files. --axis, --etcd, and --seeds work with both. With an axis\n" +
+			"and no arguments, the scenario is " + scenarios.DefaultName + ".",
 		Example: "  whitewater matrix run chaos.yaml\n" +
+			"  whitewater matrix run calm watch-chaos --seeds 2\n" +
 			"  whitewater matrix run bench-puts --axis target.nodes=3,5,7 --seeds 3\n" +
 			"  whitewater matrix run calm watch-chaos --etcd 3.4.3,3.5.21,3.6.8",
 	}

@@ -23,15 +23,15 @@ type axisFlags struct {
 func addAxes(cmd *cobra.Command) *axisFlags {
 	f := &axisFlags{
 		cmd:   cmd,
-		etcd:  cmd.Flags().StringSlice("etcd", nil, "etcd releases to compare, like --axis target.etcd=…; lets you name scenarios instead of FILE"),
-		axes:  cmd.Flags().StringArray("axis", nil, "vary a field, such as target.nodes=3,5 or faults.random=none,kill; may be repeated; lets you name scenarios instead of FILE"),
+		etcd:  cmd.Flags().StringSlice("etcd", nil, "etcd releases to compare, like --axis target.etcd=…"),
+		axes:  cmd.Flags().StringArray("axis", nil, "vary a field, such as target.nodes=3,5 or faults.random=none,kill; may be repeated"),
 		seeds: cmd.Flags().Int("seeds", 0, "number of runs of each combination; default: the file's seeds, or 1"),
 	}
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
 		if f.hasAxes() {
 			return nil
 		}
-		return cobra.ExactArgs(1)(cmd, args)
+		return cobra.MinimumNArgs(1)(cmd, args)
 	}
 	return f
 }
@@ -77,19 +77,23 @@ func (f *axisFlags) read(args []string) (*scenarios.Matrix, error) {
 }
 
 // matrixField matches the fields that tell an invalid matrix file from a scenario file.
-var matrixField = regexp.MustCompile(`(?m)^(scenarios|axes|include):`)
+var matrixField = regexp.MustCompile(`(?m)^(scenarios|axes|seeds|include|exclude|budget):`)
 
 // base returns the matrix that the arguments name. In one made of scenarios, all cells get the same seed, and so the same requests.
 func (f *axisFlags) base(args []string) (*scenarios.Matrix, error) {
-	if len(args) == 1 {
-		var m *scenarios.Matrix
-		data, err := os.ReadFile(args[0])
-		if err == nil {
-			m, err = scenarios.ParseMatrix(args[0], data, names())
+	for _, arg := range args {
+		data, err := os.ReadFile(arg)
+		if err != nil { // it may be the name of a built-in scenario
+			continue
 		}
-		if err == nil || !f.hasAxes() || matrixField.Match(data) {
-			return m, err
+		m, err := scenarios.ParseMatrix(arg, data, names())
+		if err != nil && !matrixField.Match(data) {
+			continue
 		}
+		if len(args) > 1 {
+			return nil, fmt.Errorf("%s is a matrix file, so it must be the only argument; list further scenarios in that file", arg)
+		}
+		return m, err
 	}
 	if len(args) == 0 {
 		args = []string{scenarios.DefaultName}
