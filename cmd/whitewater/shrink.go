@@ -9,24 +9,32 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/store"
 )
+
+// repetitionFlags are the flags of shrink that only take effect if it repeats the run.
+var repetitionFlags = []string{simulateFlag, "attempts", "budget", "keep", "metrics-addr"}
 
 func shrinkCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shrink [RUN]",
 		Short: "Reduce a violation to the fewest operations and faults that reproduce it",
-		Long: "Check a stored run again and print, for each failed check, the smallest set of operations that proves the violation.\n\n" +
-			"With --schedule, also repeat the run with fewer and fewer faults, script lines, and settings, as long as the same bug\n" +
-			"reproduces. Timing differs between runs, so each smaller scenario gets several attempts. The result is saved as a\n" +
-			"regression test, finding.yaml, with its failure rate across seeds. Further runs show which faults, file systems, and\n" +
-			"settings the bug needs. Exits 4 if there is no violation.\n\n" +
-			"With --simulate, or --schedule for a simulated run, also make the load smaller, if possible down to an explicit list of\n" +
+		Long: "Check a stored run again and print, for each failed check, the smallest set of operations that proves the violation.\n" +
+			"Exits 4 if there is no violation.\n\n" +
+			"Then repeat the run on a new cluster on this machine, with fewer and fewer faults, script lines, and settings, as long as\n" +
+			"the same bug reproduces. Timing differs between runs, so each smaller scenario gets several attempts. The result is saved\n" +
+			"as a regression test, finding.yaml, with its failure rate across seeds. Further runs show which faults, file systems, and\n" +
+			"settings the bug needs.\n\n" +
+			"--schedule=false only prints the proof. A history file or a run on an existing cluster is never repeated, so it only gets\n" +
+			"the proof, too.\n\n" +
+			"For a simulated run, or with --simulate, also make the load smaller, if possible down to an explicit list of\n" +
 			"requests. If that list needs no faults and no special timing, it is also written as a Go test that doesn't depend on\n" +
 			"Whitewater. Experiments then search for the root cause: a line at which a goroutine must pause, the moment after which\n" +
 			"the violation is unavoidable, or the work that a crash must interrupt (docs/CAUSES.md).",
@@ -37,13 +45,14 @@ func shrinkCommand(a *app) *cobra.Command {
 	r.addSimulate(cmd)
 	withhold(cmd, eachHasItsOwn, ofOneRun...)
 	withhold(cmd, "it only checks whether the violation reproduces", "allow", "no-claims")
-	schedule := cmd.Flags().Bool("schedule", false, "also repeat the run with fewer faults, and save the result as a regression test")
+	schedule := cmd.Flags().Bool("schedule", true, "repeat the run with fewer faults, and save the result as a regression test; false = only print the proof")
 	attempts := cmd.Flags().Int("attempts", 3, "number of runs in which each smaller schedule may reproduce the violation before it is discarded")
 	budget := durationFlag(cmd, "budget", 0, "stop the search after this time, and keep the smallest run so far")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		repeats := *schedule || r.Simulated
-		if err := refuse(cmd, "needs --schedule or --simulate, which repeat the run", "attempts", "budget", "keep", "metrics-addr"); err != nil && !repeats {
-			return err
+		if !*schedule {
+			if err := refuse(cmd, "can't be combined with --schedule=false, which doesn't repeat the run", repetitionFlags...); err != nil {
+				return err
+			}
 		}
 		if r.out.format.value == "json" {
 			return usagef("-o json: not available for shrink; the run's directory has its counterexamples, and --json FILE writes the verdict")
@@ -64,14 +73,11 @@ func shrinkCommand(a *app) *cobra.Command {
 			return failure.WithCode(reports.ExitUnknown, fmt.Errorf("run %s has no violation: there is nothing to shrink", run.ID()))
 		}
 		smallest(a.out, sum)
-		if !repeats {
+		if !*schedule {
 			return nil
 		}
-		if run.Bare() {
-			return usagef("--schedule: %s is only a history: it has no scenario to repeat", run.ID())
-		}
-		if err := ownCluster(run); err != nil {
-			return err
+		if why := unrepeatable(run, sum); why != "" {
+			return a.proofOnly(cmd, why)
 		}
 		stored, err := harness.Open(cmd.Context(), run)
 		if err != nil {
@@ -97,12 +103,35 @@ func shrinkCommand(a *app) *cobra.Command {
 			o, err := c.Conduct(ctx, single)
 			progress.End()
 			if err != nil {
-				return err
+				return fmt.Errorf("%w\n   to print the proof without repeating the run, add --schedule=false", err)
 			}
 			return a.endWith(r, o, nil)
 		})
 	}
 	return cmd
+}
+
+// unrepeatable says why shrink can't repeat a run; "" = it can.
+func unrepeatable(run *store.Run, sum *reports.Summary) string {
+	switch {
+	case run.Bare():
+		return run.ID() + " is only a history: it has no scenario to repeat"
+	case followup.Read(run).Elsewhere != "" || sum.Meta.Origin == "existing":
+		return "run " + run.ID() + " used an existing cluster, and shrink only repeats runs on clusters that it starts itself"
+	}
+	return ""
+}
+
+// proofOnly ends the command for a run that can't be repeated. That is only an error if a flag has asked for repetitions.
+func (a *app) proofOnly(cmd *cobra.Command, why string) error {
+	if typed(cmd, "schedule") {
+		return usagef("--schedule can't be used: %s", why)
+	}
+	if err := refuse(cmd, "can't be used: "+why, repetitionFlags...); err != nil {
+		return err
+	}
+	fmt.Fprintf(a.err, "whitewater: only the proof was printed: %s\n", why)
+	return nil
 }
 
 // smallest prints the counterexamples, as the checks shrank them.

@@ -26,7 +26,7 @@ func (t *Test) fallback() *fallback {
 	f.Proves = "a violation shows that the bug is still there, but passes can't confirm a fix"
 	if t.Status() == Undecided {
 		f.Remedy = "use a machine that can run it as recorded; or reproduce it here on a build with the bug, " +
-			"and replace the file with the one that `whitewater shrink RUN --schedule` writes"
+			"and replace the file with the one that `whitewater shrink RUN` writes"
 	}
 	return f
 }

@@ -118,7 +118,7 @@ func (t *Single) Conclude(signal int) (campaign.Outcome, error) {
 	t.session.Close()
 	if t.step == reproduceStep {
 		text := fmt.Sprintf("\nthe violation didn't reproduce in %s, so nothing was shrunk\n"+
-			"it may be rare, or need something that simulations lack, such as a data race; shrink --schedule works in real time\n",
+			"it may be rare, or need something that simulations lack, such as a data race; without --simulate, shrink works in real time\n",
 			verdict.Count(t.lab.Runs, "simulated run"))
 		return campaign.Outcome{Exit: cmp.Or(signal, reports.ExitUnknown), Text: text, Problem: t.problem}, nil
 	}

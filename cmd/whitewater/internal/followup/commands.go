@@ -48,7 +48,7 @@ func (m Record) commands(run *store.Run, s *scenarios.Scenario) summary.Commands
 	}
 	c.Several, c.UntilFail = repeated+" --repeat 5", repeated+" --repeat 10 --until-fail"
 	if options == where && judged == "" { // shrink runs only on this machine, and checks as the scenario says
-		c.Shrink = program + " shrink " + run.ID() + " --schedule" + where
+		c.Shrink = program + " shrink " + run.ID() + where
 	}
 	if t := s.Target; options == where && t.Binary == "" && t.Etcd == "" && t.Client == "" && !traits.Of(t.Name).Has(traits.Described) {
 		c.Doctor = program + " doctor" + where
