@@ -20,13 +20,17 @@ import (
 // Judge runs the named checkers over h, as many at once as there are processors, each within limits of its own. No names
 // means all. A checker that panics is a bug of Whitewater: its verdict is Unknown, and Result.Bug says so. A name that no checker
 // has is answered by an Unknown result, so that a misspelt check is never a passed one.
+//
+// The operations may be in any order, and h isn't changed. Results name an operation by its ID, or by its index in h.Ops if the IDs are
+// unset or not unique. That number also orders operations of one process that have the same times. If h can't be a history, as when one
+// process has two operations in flight, every result is Unknown, and says what to change.
 func Judge(ctx context.Context, h *history.History, names []string, lim Limits) []Result {
-	results, _ := JudgeFrom(ctx, h.Stream(), names, lim, nil) // nothing can go wrong in reading memory
+	results, _ := JudgeFrom(ctx, arranged(h).Stream(), names, lim, nil) // nothing can go wrong in reading memory
 	return results
 }
 
-// JudgeFrom is Judge for a history that needn't fit in memory. Unless also is nil, it is called with every piece, once, which saves the
-// caller a pass of its own. An error is one of reading the stream, or the cause of ctx if that ended before the stream did.
+// JudgeFrom is Judge for an ordered history that needn't fit in memory. Unless also is nil, it is called with every piece, once, which
+// saves the caller a pass of its own. An error is one of reading the stream, or the cause of ctx if that ended before the stream did.
 func JudgeFrom(ctx context.Context, s *history.Stream, names []string, lim Limits, also func(*history.Piece)) ([]Result, error) {
 	lim = lim.OrDefaults().Sharing()
 	checkers := All

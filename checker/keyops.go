@@ -39,8 +39,8 @@ func (k *keyOps) add(op *history.Op) {
 	k.crowded = true
 	k.ops = slices.DeleteFunc(k.ops, func(op history.Op) bool { return !k.matters(&op) })
 	if excess := len(k.ops) - maxKeyOps/2; excess > 0 {
-		oldest := k.ops[excess].ID
-		k.ops = slices.DeleteFunc(k.ops, func(op history.Op) bool { return op.ID < oldest && !k.proof[op.ID] })
+		oldProof := slices.DeleteFunc(k.ops[:excess], func(op history.Op) bool { return !k.proof[op.ID] })
+		k.ops = append(oldProof, k.ops[excess:]...)
 	}
 }
 

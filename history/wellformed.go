@@ -84,19 +84,19 @@ func (f *Form) Complaints(outline *History) []string {
 func (f *Form) op(op *Op) {
 	c := &f.complaints
 	if op.Return < op.Call {
-		c.add("operation %d returns before its call: %v", op.ID, *op)
+		c.add("operation %d returns before its call: %v; if it got no response, set its return to when the client stopped waiting", op.ID, *op)
 	}
 	if op.Call < 0 {
-		c.add("operation %d is called before the run's epoch: %v", op.ID, *op)
+		c.add("operation %d is called before the run's epoch: %v; measure all times from before the first call", op.ID, *op)
 	}
 	if f.previous != nil && op.Call < f.previous.Call {
 		c.add("operation %d is out of order: called before operation %d, which is listed before it: %v", op.ID, f.previous.ID, *op)
 	}
 	if op.Request.Kind >= kinds || op.Request.Kind == Pause {
-		c.add("operation %d has no valid request (kind %d)", op.ID, op.Request.Kind)
+		c.add("operation %d has no valid request (kind %d); use a kind such as Get or Put", op.ID, op.Request.Kind)
 	}
 	if op.Result.Outcome > Fail {
-		c.add("operation %d has an invalid outcome (%d)", op.ID, op.Result.Outcome)
+		c.add("operation %d has an invalid outcome (%d); use OK, Fail, or Unknown", op.ID, op.Result.Outcome)
 	}
 	prev := f.last[op.Process]
 	switch {
@@ -104,9 +104,11 @@ func (f *Form) op(op *Op) {
 		prev = &lastOp{}
 		f.last[op.Process] = prev
 	case prev.unknown:
-		c.add("operation %d is by process %d, which ended with the unknown outcome of operation %d", op.ID, op.Process, prev.id)
+		c.add("operation %d is by process %d, which ended with the unknown outcome of operation %d; "+
+			"record that outcome, or continue with a new process number", op.ID, op.Process, prev.id)
 	case op.Call < prev.returned:
-		c.add("operation %d overlaps operation %d of the same process %d: called at %v, before the other returned at %v", op.ID, prev.id, op.Process, op.Call, prev.returned)
+		c.add("operation %d overlaps operation %d of the same process %d: called at %v, before the other returned at %v; "+
+			"give each concurrent client its own process number", op.ID, prev.id, op.Process, op.Call, prev.returned)
 	}
 	ended := op.Result.Outcome == Unknown && !op.Result.Ambiguous() // the client may have taken the response at face value
 	f.previous, *prev = op, lastOp{op.ID, op.Return, ended}
@@ -146,7 +148,7 @@ func wellformedWatches(c *complaints, watches []Watch) {
 	ids := map[int]bool{}
 	for _, w := range watches {
 		if ids[w.ID] {
-			c.add("watch %d appears twice", w.ID)
+			c.add("watch %d appears twice; give each watch its own ID", w.ID)
 		}
 		ids[w.ID] = true
 		if w.Closed < w.Opened {
@@ -166,7 +168,7 @@ func wellformedFaults(c *complaints, faults []Fault) {
 	ids := map[int]bool{}
 	for i, f := range faults {
 		if ids[f.ID] {
-			c.add("fault %d appears twice", f.ID)
+			c.add("fault %d appears twice; give each fault its own ID", f.ID)
 		}
 		ids[f.ID] = true
 		if i > 0 && f.Start < faults[i-1].Start {
