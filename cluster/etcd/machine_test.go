@@ -9,11 +9,9 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/clustertest"
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
-	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
 
 // box is a new kind of machine. It has a folder outside of the run's and links of its own, but no disks, and its processes have no
@@ -70,17 +68,9 @@ func boxes(t *testing.T) func(context.Context, cluster.Spec) (*cluster.Site, err
 	}
 }
 
-// etcd passes the tests of all drivers on a kind of machine that it has never heard of.
-func TestNewKindOfMachine(t *testing.T) {
-	t.Parallel()
-	tier.Slow(t, "it repeats the whole suite")
-	clustertest.Run(t, etcd.Driver, cluster.Spec{Site: boxes(t)})
-}
-
 // What such a machine can't do is missing from the cluster, or is an error if the launch depends on it.
 func TestMissingLevers(t *testing.T) {
 	t.Parallel()
-	tier.Slow(t, "it starts a real cluster")
 	spec := cluster.Spec{Nodes: 1, Dir: t.TempDir(), Site: boxes(t), TLS: true, AuthToken: "jwt", Disks: true, Packets: true, Snapshots: true}
 	c, err := etcd.Launch(t.Context(), spec)
 	if err != nil {

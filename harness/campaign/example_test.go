@@ -11,7 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -49,7 +48,6 @@ func (f *fewestClients) Conclude(signal int) (campaign.Outcome, error) {
 
 // A new strategy needs three methods, and no change to a driver or a command.
 func TestNewStrategy(t *testing.T) {
-	tier.Slow(t, "it carries out several runs")
 	root := t.TempDir()
 	c := campaign.Campaign{Budget: time.Hour, Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
 		recorded, err := harness.Run(ctx, harness.Config{Scenario: job.Scenario, Driver: memkv.Driver, Store: root})
