@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/model/generate"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 )
 
 // readForeign reads a history that another tool recorded.
@@ -23,7 +24,7 @@ func readForeign(t testing.TB, file string) *history.History {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, notes, err := exchange.Read(data, exchange.Differed)
+	h, notes, err := exchangetest.Read(data, exchange.Differed)
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
@@ -144,7 +145,7 @@ func TestForeignAnomalies(t *testing.T) {
 {:process 0 :type :invoke :f :read :value nil}
 {:process 0 :type :ok :f :read :value [2 1]}`, "linearizable", Fail},
 	} {
-		h, notes, err := exchange.Read([]byte(c.text), exchange.Dropped)
+		h, notes, err := exchangetest.Read([]byte(c.text), exchange.Dropped)
 		if err != nil || len(notes) > 0 {
 			t.Errorf("%s: %v %v", c.story, notes, err)
 			continue
@@ -181,7 +182,7 @@ func TestGeneratedExports(t *testing.T) {
 		if err := exchange.WriteEDN(t.Context(), &edn, h.Stream()); err != nil {
 			t.Fatal(err)
 		}
-		back, notes, err := exchange.Read(edn.Bytes(), exchange.Differed)
+		back, notes, err := exchangetest.Read(edn.Bytes(), exchange.Differed)
 		if err != nil || len(notes) > 0 || back.String() != h.String() {
 			t.Fatalf("seed %d: another history came back (%v, %q):\n%s\nwant\n%s", seed, err, notes, back, h)
 		}
@@ -197,7 +198,7 @@ func TestGeneratedExports(t *testing.T) {
 		if err := exchange.WriteJSON(t.Context(), &json, h.Stream()); err != nil {
 			t.Fatal(err)
 		}
-		back, _, err = exchange.Read(json.Bytes(), exchange.Differed)
+		back, _, err = exchangetest.Read(json.Bytes(), exchange.Differed)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 )
 
 // word is a keyword where a form has keywords, and a string elsewhere.
@@ -292,7 +293,7 @@ func TestFormatsTwin(t *testing.T) {
 					lines[c.end] = form.line(p, 1000*c.end, c.kind, c, told)
 				}
 				text := strings.TrimSuffix(form.head+strings.Join(lines, ""), ",\n") + strings.TrimPrefix(form.tail, "{}")
-				h, _, err := exchange.Load([]byte(text), exchange.Options{Initial: "nil"})
+				h, _, err := exchangetest.Load([]byte(text), exchange.Options{Initial: "nil"})
 				if err != nil {
 					t.Fatalf("%s, seed %d: %v\n%s", s.name, seed, err, text)
 				}

@@ -125,12 +125,7 @@ func (o *Online) strange(ch model.Change) bool {
 
 // Agree compares what was found during a run with the results for its whole history. If both checks of the order pass although there were
 // findings, that is a bug of Whitewater, which Agree adds to the result. Results that are Unknown don't contradict the findings.
-func (c *Certified) Agree(ctx context.Context, h *history.History, results []Result, lim Limits) {
-	c.AgreeWith(ctx, h.Stream(), results, lim)
-}
-
-// AgreeWith is Agree for a history that needn't fit in memory.
-func (c *Certified) AgreeWith(ctx context.Context, s *history.Stream, results []Result, lim Limits) {
+func (c *Certified) Agree(ctx context.Context, s *history.Stream, results []Result, lim Limits) {
 	i := slices.IndexFunc(results, func(r Result) bool { return r.Checker == "linearizable" && r.Verdict == Pass })
 	if c.Findings == 0 || i < 0 || s.Outline.Meta.HasClientProgram() { // the program may be to blame, and the check "client" then says so
 		return

@@ -52,7 +52,7 @@ func TestOnlineAgrees(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		(&Certified{Findings: c.findings, First: []string{"op 1 is wrong"}}).Agree(context.Background(), h, c.results, Limits{})
+		(&Certified{Findings: c.findings, First: []string{"op 1 is wrong"}}).Agree(context.Background(), h.Stream(), c.results, Limits{})
 		if got := c.results[0]; got.Bug != c.bug || (got.Bug != "") != (got.Verdict == Unknown && got.Why != "") {
 			t.Errorf("%+v: %+v, want %q", c, got, c.bug)
 		}

@@ -34,11 +34,7 @@ entry n1 index=3 term=2 digest=3 `
 		if text := got.Verdict.String() + ": " + got.Why; !strings.HasPrefix(text, test.want) {
 			t.Errorf("%s: got %s\nwant %s", test.name, text, test.want)
 		}
-		stream, err := JudgeStream(t.Context(), from(parse(t, test.history)), Limits{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, r := range stream.Results {
+		for _, r := range judgeJournal(t, parse(t, test.history)) {
 			if r.Verdict == Fail && got.Verdict != Fail || r.Verdict == Unknown && strings.HasPrefix(r.Why, "another client") && r.Why != got.Why {
 				t.Errorf("%s: got %s as a whole, and %s: %s as a stream", test.name, got.Verdict, r.Verdict, r.Why)
 			}

@@ -72,11 +72,7 @@ func TestViolationsAreReal(t *testing.T) {
 		for _, p := range component.Split(h, rules) {
 			legal = legal && p.Lost == "" && component.Porcupine(context.Background(), p) == component.Legal
 		}
-		s, err := JudgeStream(context.Background(), from(h), Limits{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for kind, res := range map[string]Result{"whole": Judge(context.Background(), h, []string{"linearizable"}, Limits{})[0], "stream": s.Results[0]} {
+		for kind, res := range map[string]Result{"whole": Judge(context.Background(), h, []string{"linearizable"}, Limits{})[0], "stream": judgeJournal(t, h)[0]} {
 			verdicts[kind+" "+res.Verdict.String()]++
 			if res.Bug != "" {
 				t.Fatalf("seed %d, %s: %s\n%s", seed, kind, res.Bug, h)

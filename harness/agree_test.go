@@ -82,7 +82,7 @@ func (m mishap) agree(t *testing.T) *reports.Summary {
 		t.Errorf("run:   %s\ncheck: %s", results(first), results(again))
 	}
 	s.Checks, s.Claims = []string{"linearizable"}, nil
-	if streamed, err := JudgeStream(t.Context(), run, s, reports.Options{}); err != nil || streamed.Exit != first.Exit {
+	if streamed, err := judgeStored(t.Context(), run, s); err != nil || streamed.Exit != first.Exit {
 		t.Errorf("run:    %s\nstream: %s, %v", results(first), results(streamed), err)
 	}
 	return first
@@ -90,7 +90,7 @@ func (m mishap) agree(t *testing.T) *reports.Summary {
 
 func recheck(t *testing.T, run *store.Run, s *scenarios.Scenario) *reports.Summary {
 	t.Helper()
-	stored, err := Stored(run)
+	stored, err := Open(t.Context(), run)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -74,7 +75,7 @@ func returned(t *testing.T, h *history.History, write func(context.Context, io.W
 	if err := write(t.Context(), &b, h.Stream()); err != nil {
 		t.Fatal(err)
 	}
-	back, notes, err := exchange.Read(b.Bytes(), exchange.Differed)
+	back, notes, err := exchangetest.Read(b.Bytes(), exchange.Differed)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,20 +34,9 @@ func Judge(ctx context.Context, r *Recorded, s *scenarios.Scenario, keep Keep, o
 	return judge.Judge(ctx, r, s, keep, opts)
 }
 
-// JudgeStream opens a stored run and judges it like Judge, but its reports stay as they are.
-func JudgeStream(ctx context.Context, run *store.Run, s *scenarios.Scenario, opts reports.Options) (*reports.Summary, error) {
-	r, err := Open(ctx, run)
-	if err != nil {
-		return nil, err
-	}
-	return r.Summarise(ctx, s, opts)
-}
-
-// Stored reads a run back, to be judged again. A run whose harness was killed has its history alone, which then says that it
-// was interrupted. A run that was changed since it ended is an error: it must not be judged by what is left of it.
-func Stored(run *store.Run) (*Recorded, error) { return judge.Stored(run) }
-
-// Open is Stored for a history that needn't fit in memory: History is only the outline of Stream.
+// Open reads a stored run back, to be judged again. Its history needn't fit in memory: History is only the outline of Stream. A run whose
+// harness was killed has its history alone, which then says that it was interrupted. A run that was changed since it ended is an error:
+// it must not be judged by what is left of it.
 func Open(ctx context.Context, run *store.Run) (*Recorded, error) { return judge.Open(ctx, run) }
 
 // Adopt returns a new run that a simulation has recorded in its folder, ready to be judged. problem is what kept the simulation from its

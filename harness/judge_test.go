@@ -35,7 +35,7 @@ func TestRunEndedEarly(t *testing.T) {
 			if r, err = Run(ctx, Config{Scenario: small("register", 5), Driver: memkv.Driver, Store: t.TempDir(), Progress: progress, Began: began}); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := Stored(r.Run); ctx.Err() != nil && err != nil {
+			if _, err := Open(t.Context(), r.Run); ctx.Err() != nil && err != nil {
 				t.Error(err)
 			}
 		})

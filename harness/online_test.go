@@ -86,7 +86,7 @@ func TestStopOnViolation(t *testing.T) {
 	if err != nil || sum.Exit != reports.ExitViolation {
 		t.Errorf("exit %d, %s (%v)", sum.Exit, sum.Reason, err)
 	}
-	again, err := Stored(r.Run)
+	again, err := Open(t.Context(), r.Run)
 	if err != nil || again.Online == nil || again.Online.Findings != r.Online.Findings {
 		t.Errorf("stored: %+v, %v", again.Online, err)
 	}
@@ -192,7 +192,7 @@ func TestOtherClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stream, err := JudgeStream(context.Background(), r.Run, s, reports.Options{})
+	stream, err := judgeStored(context.Background(), r.Run, s)
 	if err != nil {
 		t.Fatal(err)
 	}

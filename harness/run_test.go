@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness/internal/judge"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
@@ -57,7 +58,7 @@ func TestRunLeavesAFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := Stored(run)
+	again, err := judge.Stored(run)
 	if err != nil {
 		t.Fatal(err)
 	}

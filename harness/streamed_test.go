@@ -75,7 +75,7 @@ func TestJudgeStreamMemory(t *testing.T) {
 	s := scenarios.Default()
 	s.Checks, s.Checker.Memory = []string{"linearizable"}, 200<<20
 	began := time.Now()
-	sum, err := JudgeStream(context.Background(), run, s, reports.Options{})
+	sum, err := judgeStored(context.Background(), run, s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestJudgeStreamMemory(t *testing.T) {
 func TestJudgeStreamFinds(t *testing.T) {
 	s := scenarios.Default()
 	s.Checks = []string{"linearizable", "revisions"}
-	sum, err := JudgeStream(context.Background(), stored(t, 20_000, 10_000, history.Meta{}), s, reports.Options{})
+	sum, err := judgeStored(context.Background(), stored(t, 20_000, 10_000, history.Meta{}), s)
 	if err != nil || sum.Exit != reports.ExitViolation || len(sum.Checks) != 2 {
 		t.Fatalf("exit %d, %s, %+v (%v)", sum.Exit, sum.Reason, sum.Checks, err)
 	}
@@ -107,4 +107,13 @@ func TestJudgeStreamFinds(t *testing.T) {
 	if c := sum.Checks[0].Counterexample; len(c) != 1 || len(c[0].Ops) > 3 || !strings.Contains(c[0].Why, "saw \"nobody wrote this\", which was never written") || c[0].Files["porcupine.html"] == nil {
 		t.Errorf("%d counterexamples: %s", len(c), sum.Checks[0].Why)
 	}
+}
+
+// judgeStored judges a stored run from its file, and leaves its reports as they are.
+func judgeStored(ctx context.Context, run *store.Run, s *scenarios.Scenario) (*reports.Summary, error) {
+	r, err := Open(ctx, run)
+	if err != nil {
+		return nil, err
+	}
+	return r.Summarise(ctx, s, reports.Options{})
 }

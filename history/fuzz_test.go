@@ -53,7 +53,7 @@ func FuzzReadJSONL(f *testing.F) {
 			t.Fatalf("written\n%s\nthen\n%s", first, second)
 		}
 		Wellformed(h)
-		Phases(h)
+		phasesOf(h)
 	})
 }
 

@@ -112,20 +112,11 @@ func (j *Journal) addWatch(w Watch) (place int) {
 	return place
 }
 
-// Open is the number of operations that have no answer yet.
-func (j *Journal) Open() int { return len(j.open) }
-
-// History is what was recorded: everything in order, and open operations and watches ended with the last record.
-func (j *Journal) History() *History { return j.history(slices.Clone(j.ops)) }
-
-// End is History for the last time: the journal lets go of its operations as they are copied.
+// End returns what was recorded: everything in order, and open operations and watches ended with the last record. It can only be called
+// once, because the journal lets go of its operations as they are copied.
 func (j *Journal) End() *History {
 	ops := j.ops
 	j.ops = nil
-	return j.history(ops)
-}
-
-func (j *Journal) history(ops []*Op) *History {
 	h := j.h
 	h.Evidence = withoutCutLogs(h.Evidence)
 	for _, call := range j.open {

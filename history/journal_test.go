@@ -95,7 +95,7 @@ func TestJournalCutAnywhere(t *testing.T) {
 				for _, record := range records[:cut] {
 					j.Add(record)
 				}
-				h := j.History()
+				h := j.End()
 				if faults := Wellformed(h); len(faults) > 0 {
 					t.Fatalf("seed %d, cut at %d of %d: %s", seed, cut, len(records), strings.Join(faults, "\n"))
 				}

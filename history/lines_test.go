@@ -38,8 +38,8 @@ func TestReadSettled(t *testing.T) {
 			}); err != nil {
 				t.Fatal(err)
 			}
-			if calls != all.Open() {
-				t.Errorf("%d bytes: %d calls were read, want the %d without a return", end, calls, all.Open())
+			if calls != len(all.open) {
+				t.Errorf("%d bytes: %d calls were read, want the %d without a return", end, calls, len(all.open))
 			}
 			left += calls
 			if a, b := lines(all.End()), lines(settled.End()); !bytes.Equal(a, b) {

@@ -13,7 +13,8 @@ type Phase struct {
 	From, To time.Duration
 }
 
-// Phases divides the load into consecutive spans. A fault's span lasts from its injection until its healing is done.
+// Phaser divides the load into consecutive spans while its operations pass. A fault's span lasts from its injection until its healing is
+// done. The spans after a fault are known some seconds later.
 //
 // Recovery follows. It lasts until no outage has begun for ForGood, and from the end of the last one until the first second in which
 // nothing is waiting from before, as many operations succeed as are due (within a tenth), and every member that is asked answers; and
@@ -21,16 +22,6 @@ type Phase struct {
 // A member whose requests were withheld hasn't recovered before it is asked again.
 // A later outage is a recovery of its own, which begins a second earlier because of the operations that were under way. PhaseOf says
 // to which span an operation belongs.
-func Phases(h *History) []Phase {
-	p := NewPhaser(h.Faults, h.Meta.LoadStart, h.End())
-	for i := range h.Ops {
-		p.Add(&h.Ops[i])
-	}
-	p.Reach(Forever)
-	return p.Phases()
-}
-
-// Phaser finds the phases of a load while its operations pass. After a fault, they are known some seconds later. See Phases.
 type Phaser struct {
 	from, to time.Duration
 	spans    []Phase // of the faults

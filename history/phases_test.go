@@ -119,7 +119,7 @@ func TestPhases(t *testing.T) {
 	}
 	for _, c := range cases {
 		h := &History{Meta: Meta{LoadStart: s, LoadEnd: 31 * s}, Faults: c.faults, Ops: load(s, 31*s, c.answer)}
-		phases := Phases(h)
+		phases := phasesOf(h)
 		if got := spell(phases); got != c.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", c.name, got, c.want)
 		}
@@ -183,13 +183,23 @@ func TestPhasesWithoutMarks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := spell(Phases(h)), "quiet 0s..2.000000001s"; got != want {
+	if got, want := spell(phasesOf(h)), "quiet 0s..2.000000001s"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	if got := Phases(&History{}); got != nil {
+	if got := phasesOf(&History{}); got != nil {
 		t.Errorf("phases of nothing: %v", got)
 	}
 	if PhaseAt(nil, time.Second) != "" {
 		t.Error("a phase of nothing")
 	}
+}
+
+// phasesOf gives all of a history to a Phaser.
+func phasesOf(h *History) []Phase {
+	p := NewPhaser(h.Faults, h.Meta.LoadStart, h.End())
+	for i := range h.Ops {
+		p.Add(&h.Ops[i])
+	}
+	p.Reach(Forever)
+	return p.Phases()
 }

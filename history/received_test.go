@@ -53,7 +53,7 @@ p2 n1 [2ms 3ms] get c -> absent
 p3 n2 [3ms 4ms] put d 1 -> unknown "lost"
 `
 		diffLines(t, want, r.History().String())
-		diffLines(t, want, journal.History().String())
+		diffLines(t, want, journal.End().String())
 		if !slices.IsSorted(times) || len(times) != 8 {
 			t.Errorf("the journal's times are %v", times)
 		}

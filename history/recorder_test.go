@@ -24,8 +24,8 @@ func TestRecorder(t *testing.T) {
 		time.Sleep(time.Millisecond)
 		l.Invoke(p, "n1", Warmup, -1, Request{Kind: Put, Key: "x", Value: "1"})
 		drain()
-		if journal.Open() != 1 {
-			t.Errorf("%d operations open, want 1", journal.Open())
+		if len(journal.open) != 1 {
+			t.Errorf("%d operations open, want 1", len(journal.open))
 		}
 		time.Sleep(time.Millisecond)
 		w.Append(WatchResponse{Header: Header{Revision: 2}, Events: []Event{{KV: KV{Key: "x", Value: "1", Mod: 2}}}})
@@ -57,7 +57,7 @@ status n1 [1.002s] up running
 evidence n1
 `
 		diffLines(t, want, r.History().String())
-		diffLines(t, want, journal.History().String())
+		diffLines(t, want, journal.End().String())
 	})
 }
 
@@ -131,7 +131,7 @@ func TestRecorderConcurrent(t *testing.T) {
 		drain()
 	}
 	drain()
-	h, journalled := r.History(), journal.History()
+	h, journalled := r.History(), journal.End()
 	if len(h.Ops) != workers*each {
 		t.Errorf("%d operations, want %d", len(h.Ops), workers*each)
 	}

@@ -44,7 +44,7 @@ func TestLargeValuesAreKeptOnce(t *testing.T) {
 		}
 		j.Add(record)
 	}
-	one(t, "read back", j.History())
+	one(t, "read back", j.End())
 }
 
 func one(t *testing.T, what string, h *History) {

@@ -114,8 +114,8 @@ func TestStreamHasTheWholeHistory(t *testing.T) {
 		if s.Outline.End() != want.End() || s.Outline.Start() != want.Start() {
 			t.Errorf("seed %d: the outline's load ends at %v, want %v", seed, s.Outline.End(), want.End())
 		}
-		finals, err := s.Finals(t.Context())
-		wanted, _ := want.Stream().Finals(t.Context())
+		finals, err := finalsOf(t.Context(), s)
+		wanted, _ := finalsOf(t.Context(), want.Stream())
 		if err != nil || !reflect.DeepEqual(finals, wanted) {
 			t.Errorf("seed %d: %d final reads, want %d: %v", seed, len(finals), len(wanted), err)
 		}

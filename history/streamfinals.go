@@ -2,16 +2,7 @@ package history
 
 import "context"
 
-// Finals returns the final reads, without reading what came before them. They must not be changed.
-func (s *Stream) Finals(ctx context.Context) (finals []*Op, err error) {
-	err = s.EachFinal(ctx, func(op *Op) { finals = append(finals, op) })
-	if err != nil {
-		return nil, err
-	}
-	return finals, nil
-}
-
-// EachFinal is Finals for final reads that needn't fit in memory.
+// EachFinal gives the final reads to each, without reading what came before them. They must not be changed.
 func (s *Stream) EachFinal(ctx context.Context, each func(*Op)) error {
 	onlyFinal := func(op *Op) {
 		if op.Stage == Final {

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -22,7 +23,7 @@ func TestFinalReadsKeepTheirNumbers(t *testing.T) {
 	}
 	for size := 1; size < 30; size++ {
 		for _, outcome := range []Outcome{OK, Unknown} {
-			finals, err := h.Pieces(size).Assuming(outcome).Finals(t.Context())
+			finals, err := finalsOf(t.Context(), h.Pieces(size).Assuming(outcome))
 			var got []int
 			for _, op := range finals {
 				if op.Result.Outcome == outcome {
@@ -34,4 +35,10 @@ func TestFinalReadsKeepTheirNumbers(t *testing.T) {
 			}
 		}
 	}
+}
+
+// finalsOf collects the final reads of a stream.
+func finalsOf(ctx context.Context, s *Stream) (finals []*Op, err error) {
+	err = s.EachFinal(ctx, func(op *Op) { finals = append(finals, op) })
+	return finals, err
 }

@@ -17,12 +17,6 @@ const (
 	ExitTerminated  = summary.ExitTerminated
 )
 
-// Findings are what an exit code is made of.
-type Findings = summary.Findings
-
-// Exit is the exit code of a run, with what was allowed on the way to it.
-func Exit(f Findings) (code int, allowed []string) { return summary.Exit(f) }
-
 // Worst is the exit code of several runs together.
 func Worst(codes ...int) int { return summary.Worst(codes...) }
 

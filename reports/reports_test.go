@@ -159,7 +159,7 @@ func TestFolders(t *testing.T) {
 
 // The one order of exit codes is the same by every name.
 func TestExitNames(t *testing.T) {
-	code, _ := reports.Exit(reports.Findings{Signal: reports.ExitInterrupt})
+	code, _ := summary.Exit(summary.Findings{Signal: reports.ExitInterrupt})
 	if code != reports.ExitInterrupt || reports.Worst(reports.ExitPass, reports.ExitUnknown) != reports.ExitUnknown {
 		t.Errorf("exit code %d", code)
 	}

@@ -16,7 +16,7 @@ var experimentRow = regexp.MustCompile("(?m)^\\| \\**`timing\\.(hold|trace|branc
 // docs/reference/scenario-files.md has the current table of fields. Those of experiments are on a page for maintainers.
 func TestReference(t *testing.T) {
 	const header = "| field | value | default | |\n|---|---|---|---|\n"
-	all := Reference(Names{})
+	all := scenarioReference(Names{})
 	ofExperiments := strings.Join(experimentRow.FindAllString(all, -1), "")
 	tier.UpToDate(t, "../docs/reference/scenario-files.md", "fields", experimentRow.ReplaceAllString(all, ""))
 	tier.UpToDate(t, "../docs/maintainers/INTERNALS.md", "fields", header+ofExperiments)
@@ -26,7 +26,7 @@ const targetPage = "../docs/reference/target-files.md"
 
 // The reference of target files has the current tables of fields and placeholders.
 func TestTargetReference(t *testing.T) {
-	fields, placeholders, _ := strings.Cut(TargetReference(), "\n\n")
+	fields, placeholders, _ := strings.Cut(targetReference(), "\n\n")
 	tier.UpToDate(t, targetPage, "fields", fields+"\n")
 	tier.UpToDate(t, targetPage, "placeholders", placeholders)
 }
@@ -65,7 +65,7 @@ func TestRequestReference(t *testing.T) {
 
 // docs/HOSTS.md has the current table of fields.
 func TestHostsReference(t *testing.T) {
-	tier.UpToDate(t, "../docs/HOSTS.md", "fields", HostsReference())
+	tier.UpToDate(t, "../docs/HOSTS.md", "fields", hostsReference())
 }
 
 // docs/CLAIMS.md has the current list of claims.

@@ -119,8 +119,3 @@ func common(h *cluster.Host) object {
 		{"keep", "leave the program in that directory, so that other runs needn't upload it again", boolean{&h.Keep}},
 	}
 }
-
-// HostsReference returns the table of fields of hosts files for docs/HOSTS.md.
-func HostsReference() string {
-	return referenceTable("hosts[].", append(single(new(cluster.Host)), common(new(cluster.Host))...))
-}

@@ -2,8 +2,6 @@ package scenarios
 
 import (
 	"encoding/json"
-	"fmt"
-	"strings"
 )
 
 // schema is a JSON schema or a part of one.
@@ -80,40 +78,4 @@ func words(allowed []string) schema {
 		return schema{"type": "string"}
 	}
 	return schema{"enum": allowed}
-}
-
-// Reference returns the table of fields for docs/reference/scenario-files.md.
-func Reference(names Names) string { return referenceTable("", table(Default(), names)) }
-
-func referenceTable(prefix string, o object) string {
-	var b strings.Builder
-	b.WriteString("| field | value | default | |\n|---|---|---|---|\n")
-	reference(&b, prefix, o)
-	return b.String()
-}
-
-func reference(b *strings.Builder, prefix string, o object) {
-	for _, f := range o {
-		if inner, ok := f.value.(object); ok {
-			fmt.Fprintf(b, "| **`%s%s`** | | | %s |\n", prefix, f.name, f.doc)
-			reference(b, prefix+f.name+".", inner)
-			continue
-		}
-		fmt.Fprintf(b, "| `%s%s` | %s | %s | %s |\n", prefix, f.name, f.value.form(), shown(f.value), f.doc)
-		if long, ok := f.value.(interface{ longForm() object }); ok {
-			reference(b, prefix+f.name+".", long.longForm())
-		}
-		if list, ok := f.value.(interface{ row() object }); ok {
-			reference(b, prefix+f.name+"[].", list.row())
-		}
-	}
-}
-
-// shown returns a field's default value as text, or "".
-func shown(v value) string {
-	n := v.write()
-	if n == nil || n.Value == "" && len(n.Content) == 0 {
-		return ""
-	}
-	return "`" + oneLine(n) + "`"
 }

@@ -236,18 +236,6 @@ func probeTable(p *target.Probe) object {
 	}
 }
 
-// TargetReference returns two tables for docs/reference/target-files.md, with an empty line between them: the fields of target files, and
-// their placeholders.
-func TargetReference() string {
-	var b strings.Builder
-	b.WriteString(referenceTable("", storeTable(newStore(), new(Version), Names{})))
-	b.WriteString("\n| placeholder | value |\n|---|---|\n")
-	for _, p := range slices.Concat(target.Placeholders, target.PeerPlaceholders) {
-		fmt.Fprintf(&b, "| `{%s}` | %s |\n", p.Name, p.Doc)
-	}
-	return b.String()
-}
-
 // wordsOf is a program with its arguments: a list of words, because no shell reads them.
 type wordsOf struct {
 	readOnly

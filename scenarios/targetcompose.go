@@ -37,8 +37,6 @@ func (v composeOf) read(p *parser, n *yaml.Node) {
 	*v.to = project
 }
 
-func (v composeOf) longForm() object { return v.fields(&compose.Request{}) }
-
 func (composeOf) form() string { return "file, or fields" }
 
 // oneOrMore is a list of words, which needs no brackets if it only has one.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"reflect"
 	"strings"
 	"testing"
@@ -72,7 +73,7 @@ func TestNotes(t *testing.T) {
 			if err != nil || s.InMemory() {
 				t.Fatalf("not read in pieces: %v", err)
 			}
-			finals, err := s.Finals(t.Context())
+			finals, err := finalsOf(t.Context(), s)
 			if err != nil || len(finals) != 99 {
 				t.Fatalf("%d final operations: %v", len(finals), err)
 			}
@@ -113,4 +114,10 @@ func TestNotes(t *testing.T) {
 			t.Error("the records differ")
 		}
 	}
+}
+
+// finalsOf collects the final reads of a stream.
+func finalsOf(ctx context.Context, s *history.Stream) (finals []*history.Op, err error) {
+	err = s.EachFinal(ctx, func(op *history.Op) { finals = append(finals, op) })
+	return finals, err
 }

@@ -230,7 +230,7 @@ func TestDamagedHistory(t *testing.T) {
 func readPacked(data []byte) (*history.History, error) {
 	var j history.Journal
 	torn, err := readFrames(bytes.NewReader(data), int64(len(data)), history.ReadLines, func(r history.Record) error { j.Add(r); return nil })
-	h := j.History()
+	h := j.End()
 	h.Meta.Interrupted = h.Meta.Interrupted || torn
 	return h, err
 }

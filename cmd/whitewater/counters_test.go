@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"io"
-	"log/slog"
 	"net/http"
 	"regexp"
 	"strconv"
@@ -34,36 +33,32 @@ load: { workload: [reads, watch-latency, txn-put], rate: "reads=0,watch-latency=
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan, err := harness.Resolve(s, "counted")
-	if err != nil {
-		t.Fatal(err)
-	}
-	spec := harness.SpecOf(s)
-	spec.Dir = t.TempDir()
-	c, err := etcd.Launch(t.Context(), spec)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
 
-	// The counters are read now, and again before the first request that follows the load.
-	before := handledCalls(t, c)
-	var after map[string]int64
-	var loading atomic.Bool
-	last := sync.OnceFunc(func() { after = handledCalls(t, c) })
-	plan.Dial = calling(func() { loading.Store(true) }, c.Dial)
-	c.Dial = calling(func() {
-		if loading.Load() {
-			last()
+	// The counters are read after the launch, and again before the first request that follows the load.
+	var before, after map[string]int64
+	driver := etcd.Driver
+	driver.Launch = func(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
+		c, err := etcd.Launch(ctx, spec)
+		if err != nil {
+			return nil, err
 		}
-	}, c.Dial)
-	rec := history.NewRecorder(plan.Meta)
-	rec.UpdateMeta(func(m *history.Meta) { m.Nodes = c.Nodes })
-	if err := harness.Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		before = handledCalls(t, c)
+		var loading atomic.Bool
+		last := sync.OnceFunc(func() { after = handledCalls(t, c) })
+		c.DialProxy = calling(func() { loading.Store(true) }, c.Dial) // only the load uses it
+		c.Dial = calling(func() {
+			if loading.Load() {
+				last()
+			}
+		}, c.Dial)
+		return c, nil
+	}
+	recorded, err := harness.Run(t.Context(), harness.Config{Scenario: s, Driver: driver, Store: t.TempDir()})
+	if err != nil {
 		t.Fatal(err)
 	}
 
-	h := rec.History()
+	h := recorded.History
 	for _, op := range h.Ops {
 		if op.Stage == history.Warmup { // the preload
 			before["Txn"]++

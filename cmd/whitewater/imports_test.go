@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 )
 
 // saved writes a file below a new folder, and returns its path.
@@ -99,11 +100,11 @@ func TestRegistersThatBeganWithZero(t *testing.T) {
 	asked := 0
 	for seed := range uint64(300) {
 		text := tutorial(rand.New(rand.NewPCG(seed, 3)))
-		h, _, err := exchange.Load([]byte(text), exchange.Options{Violates: accuses})
+		h, _, err := exchangetest.Load([]byte(text), exchange.Options{Violates: accuses})
 		if err != nil || accuses(h) {
 			t.Fatalf("seed %d: accused (%v):\n%s", seed, err, text)
 		}
-		empty, _, _ := exchange.Read([]byte(text), exchange.Dropped)
+		empty, _, _ := exchangetest.Read([]byte(text), exchange.Dropped)
 		if needed := accuses(empty); needed != (h.Meta.Incomplete != "") {
 			t.Fatalf("seed %d: needs an initial value = %v, and says %q:\n%s", seed, needed, h.Meta.Incomplete, text)
 		} else if needed {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
@@ -163,6 +164,6 @@ func checkJSON(body string) error {
 	if !strings.Contains(body, `"process":`) {
 		return nil
 	}
-	_, _, err := exchange.Load([]byte(body), exchange.Options{})
+	_, _, err := exchangetest.Load([]byte(body), exchange.Options{})
 	return err
 }

@@ -44,11 +44,11 @@ func checkYAML(t *testing.T, text string) error {
 		return err
 	case hunt.IsSeed([]byte(text)):
 		return hunt.CheckSeed("example.yaml", []byte(text))
-	case allListed(fields, scenarios.Reference(names())):
+	case allListed(fields, fieldTable(t, "scenario-files.md")):
 		file := exampleFile(t, completed(withExamplesFound(t, text), fields, map[string]string{"version": "1"}))
 		_, err := newRunner().Check(t.Context(), runner.Request{Name: file, Anywhere: true})
 		return err
-	case allListed(fields, scenarios.TargetReference()):
+	case allListed(fields, fieldTable(t, "target-files.md")):
 		_, err := scenarios.ParseTarget("example.yaml", []byte(completed(text, fields, restOfTarget(fields))), names())
 		return err
 	case strings.Contains(text, "script:"):
@@ -74,6 +74,17 @@ func checkYAMLList(text string, first any) (err error) {
 		err = errNoKind
 	}
 	return err
+}
+
+// fieldTable returns the table of fields of a reference page. The tests of package scenarios keep it up to date.
+func fieldTable(t *testing.T, page string) string {
+	text, err := os.ReadFile(filepath.Join("../../docs/reference", page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(text), "<!-- fields -->")
+	table, _, _ := strings.Cut(rest, "<!-- /fields -->")
+	return table
 }
 
 // allListed reports whether there are fields, and a reference table has a row for each of them.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"strings"
 	"testing"
 
@@ -9,21 +8,15 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/specimens"
 )
 
-// The table of bugs is made from internal/findings/known, and that of searches from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes them again.
-func TestFoundPage(t *testing.T) {
+// The table of searches is made from docs/specimens.jsonl. WHITEWATER_UPDATE=1 writes it again.
+func TestTableOfSearches(t *testing.T) {
 	all, err := specimens.Read("../../docs/specimens.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}
-	compareBugTable(t, "../../docs/FOUND.md", "bugs", specimens.WriteBugs)
-	compareBugTable(t, "../../docs/MEASUREMENTS.md", "specimens", func(w io.Writer) error { return specimens.WriteTable(w, all) })
-}
-
-func compareBugTable(t *testing.T, page, mark string, write func(io.Writer) error) {
-	t.Helper()
 	var table strings.Builder
-	if err := write(&table); err != nil {
+	if err := specimens.WriteTable(&table, all); err != nil {
 		t.Fatal(err)
 	}
-	tier.UpToDate(t, page, mark, table.String())
+	tier.UpToDate(t, "../../docs/MEASUREMENTS.md", "specimens", table.String())
 }

@@ -72,7 +72,7 @@ func TestNeitherThePlanNorErrorsMeetAnUntestedClaim(t *testing.T) {
 	h := historyOfPuts(time.Minute, func(time.Duration) time.Duration { return 5 * millisecond })
 	facts := claims.Facts{
 		Recording: latency.Measure(h),
-		Part:      func(from, to time.Duration) *latency.Recording { return latency.MeasurePart(h, from, to) },
+		Part:      func(from, to time.Duration) *latency.Recording { return measurePart(h, from, to) },
 		Planned:   func(_ string, from, to time.Duration) float64 { return 101 * (to - from).Seconds() },
 	}
 	for expr, want := range map[string]claims.Verdict{"rate{10s..30s} >= 101/s": claims.Met, "rate{10s..60s} >= 101/s": claims.Inconclusive} {
@@ -126,4 +126,12 @@ func TestAFavorableStretchSustainsNoRate(t *testing.T) {
 			t.Errorf("%s is %s at %s: %s", expr, j.Verdict, j.ShowValue(), j.Why)
 		}
 	}
+}
+
+// measurePart measures the load between two times, counted from its start, as if it had lasted only then.
+func measurePart(h *history.History, from, to time.Duration) *latency.Recording {
+	window := latency.Window{From: from, To: to}
+	m := latency.NewMeter(h.Stream(), window)
+	m.Add(h.Piece())
+	return m.Recording(window)
 }

@@ -364,7 +364,7 @@ func TestTimeWindow(t *testing.T) {
 			op.Return += time.Second
 		}
 	}
-	facts := claims.Facts{Recording: latency.Measure(h), Part: func(from, to time.Duration) *latency.Recording { return latency.MeasurePart(h, from, to) }}
+	facts := claims.Facts{Recording: latency.Measure(h), Part: func(from, to time.Duration) *latency.Recording { return measurePart(h, from, to) }}
 	for expr, want := range map[string]claims.Verdict{
 		"read.p50{0s..10s} < 500ms":         claims.Met,
 		"read.p50{10s..20s} < 500ms":        claims.Missed,

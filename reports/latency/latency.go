@@ -48,7 +48,7 @@ func (f Face) Origin() string {
 // Faces are both readings, the honest one first.
 var Faces = []Face{Due, Send}
 
-// Phases of a run, as history.Phases names them. All is every one of them.
+// Phases of a run, as history.Phaser names them. All is every one of them.
 const (
 	Quiet    = "quiet"
 	Faulty   = "faulty"

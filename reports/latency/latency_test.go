@@ -285,7 +285,7 @@ func TestUnsentOperationsKeepTheirKind(t *testing.T) {
 		at, kind := time.Duration(i)*10*time.Millisecond, []history.Kind{history.Get, history.Put}[i%2]
 		h.Ops = append(h.Ops, history.Op{ID: i, Request: history.Request{Kind: kind}, Due: at, Call: at, Return: at, Result: history.Result{Outcome: history.OK}})
 	}
-	whole, window := latency.Measure(h), latency.MeasurePart(h, 2*time.Second, 4*time.Second)
+	whole, window := latency.Measure(h), measurePart(h, 2*time.Second, 4*time.Second)
 	for op, want := range map[string][]float64{"read": {0, 20}, "write": {100, 100}} {
 		if got := []float64{whole.Left(op, 2), whole.Left(op, 3)}; !slices.Equal(got, want) {
 			t.Errorf("unsent %ss: got %v, want %v", op, got, want)
@@ -429,4 +429,12 @@ func BenchmarkMeasure(b *testing.B) {
 	for b.Loop() {
 		latency.Measure(h)
 	}
+}
+
+// measurePart measures the load between two times, counted from its start, as if it had lasted only then.
+func measurePart(h *history.History, from, to time.Duration) *latency.Recording {
+	window := latency.Window{From: from, To: to}
+	m := latency.NewMeter(h.Stream(), window)
+	m.Add(h.Piece())
+	return m.Recording(window)
 }

@@ -22,21 +22,14 @@ func OpNames() (all []string) {
 }
 
 // Measure reads the latencies of a history's load. Of a history without times it counts the operations, no more.
-func Measure(h *history.History) *Recording { return measure(h).Recording(Window{}) }
-
-// MeasurePart measures the load between two times, counted from its start, as if it had lasted only then.
-func MeasurePart(h *history.History, from, to time.Duration) *Recording {
-	return measure(h, Window{From: from, To: to}).Recording(Window{From: from, To: to})
-}
-
-func measure(h *history.History, windows ...Window) *Meter {
+func Measure(h *history.History) *Recording {
 	s := h.Stream()
-	m := NewMeter(s, windows...)
+	m := NewMeter(s)
 	_ = s.Read(context.Background(), func(p *history.Piece) error { // it is in memory
 		m.Add(p)
 		return nil
 	})
-	return m
+	return m.Recording(Window{})
 }
 
 // Window is a part of the load, counted from its start. It is measured as if the load had lasted only then: what was due earlier counts

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"context"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -40,7 +39,7 @@ func blindly(h *history.History) *history.History {
 func TestAppendsSound(t *testing.T) {
 	for seed := range uint64(100) {
 		h := blindly(simulated(seed, true, 300, 1+int(seed%20)))
-		if r := Check(context.Background(), h); len(r.Counts) > 0 || len(r.Limits) > 0 || r.Txns < 200 {
+		if r := reportOn(h); len(r.Counts) > 0 || len(r.Limits) > 0 || r.Txns < 200 {
 			t.Fatalf("seed %d: %v %+v %v", seed, r.Counts, r.Anomalies, r.Limits)
 		}
 	}
@@ -57,7 +56,7 @@ func TestAppendsTwin(t *testing.T) {
 		for range rng.IntN(3) {
 			distort(h, rng)
 		}
-		r := Check(context.Background(), h)
+		r := reportOn(h)
 		found := len(r.Counts) > 0
 		switch right := serializable(h); {
 		case right && found:
@@ -102,7 +101,7 @@ func TestAppendAnomalies(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := Check(context.Background(), h)
+		r := reportOn(h)
 		names := strings.Join(slices.Sorted(maps.Keys(r.Counts)), " ")
 		if limits := strings.Join(r.Limits, "; "); !strings.Contains(" "+names+" ", " "+c.want+" ") && c.want+names != "" || c.want == "" && names != "" || limits != c.limit {
 			t.Errorf("%s\ngot  %s (%s)\nwant %s (%s)", c.text, names, limits, c.want, c.limit)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/internal/txn"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -22,7 +23,8 @@ func TestPlainLists(t *testing.T) {
 			op := &h.Ops[i]
 			op.ID, op.Call, op.Return, op.Result.Outcome = i, time.Duration(2*i+1), time.Duration(2*i+2), history.OK
 		}
-		if report := txn.Check(t.Context(), h); len(report.Anomalies) > 0 != wrong || len(report.Limits) > 0 {
+		report, err := txn.CheckStream(t.Context(), h.Stream(), verdict.Forever)
+		if err != nil || len(report.Anomalies) > 0 != wrong || len(report.Limits) > 0 {
 			t.Errorf("the list %q: got %v and %q", list, report.Counts, report.Limits)
 		}
 	}

@@ -136,7 +136,7 @@ func TestTwin(t *testing.T) {
 			for range rng.IntN(3) {
 				distort(h, rng)
 			}
-			r := Check(context.Background(), h)
+			r := reportOn(h)
 			found := len(r.Counts) > 0
 			switch right := serializable(h); {
 			case right && found:

@@ -54,15 +54,10 @@ func level(name string) int {
 	return levels[name]
 }
 
-// Check judges the transactions of a history: every operation on keys that begin with "append/" or "list/" (lists:
+// CheckStream judges the transactions of a history: every operation on keys that begin with "append/" or "list/" (lists:
 // elements with spaces between them, put as a whole or appended) or "wr/" (registers).
-func Check(ctx context.Context, h *history.History) Report {
-	r, _ := CheckStream(ctx, h.Stream(), verdict.Forever) // memory can always be read
-	return r
-}
-
-// CheckStream is Check for a history that needn't fit in memory. It keeps the values of the keys that are judged, and a few numbers for each
-// of their transactions, reads, and writes. The time limit doesn't include reading.
+// The history needn't fit in memory: it keeps the values of the keys that are judged, and a few numbers for each of their transactions,
+// reads, and writes. The time limit doesn't include reading.
 func CheckStream(ctx context.Context, s *history.Stream, limit time.Duration) (Report, error) {
 	c, err := read(ctx, s)
 	if err != nil {

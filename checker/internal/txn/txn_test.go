@@ -25,7 +25,7 @@ func TestSound(t *testing.T) {
 	for seed := range uint64(tier.Rounds(150, 5000)) {
 		for _, lists := range []bool{true, false} {
 			h := simulated(seed, lists, 300, 1+int(seed%20))
-			if r := Check(context.Background(), h); len(r.Counts) > 0 || len(r.Limits) > 0 {
+			if r := reportOn(h); len(r.Counts) > 0 || len(r.Limits) > 0 {
 				t.Fatalf("seed %d, lists %v: %v %+v %v", seed, lists, r.Counts, r.Anomalies, r.Limits)
 			}
 		}
@@ -160,7 +160,7 @@ func TestMutations(t *testing.T) {
 						continue
 					}
 					done++
-					if r := Check(context.Background(), h); len(r.Counts) == 0 {
+					if r := reportOn(h); len(r.Counts) == 0 {
 						t.Errorf("seed %d: nothing found", seed)
 					} else if len(r.Anomalies) == 0 || r.Level == Levels[0] {
 						t.Errorf("seed %d: %v without an example, or at %s", seed, r.Counts, r.Level)
@@ -182,7 +182,7 @@ func BenchmarkCheck(b *testing.B) {
 				b.ReportAllocs()
 				began := cpu()
 				for b.Loop() {
-					if r := Check(context.Background(), h); len(r.Counts) > 0 {
+					if r := reportOn(h); len(r.Counts) > 0 {
 						b.Fatal(r.Counts)
 					}
 				}
@@ -216,4 +216,10 @@ func cpu() time.Duration {
 		return 0
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// reportOn judges a history in memory, without a time limit.
+func reportOn(h *history.History) Report {
+	r, _ := CheckStream(context.Background(), h.Stream(), verdict.Forever) // memory can always be read
+	return r
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/stores/members"
+	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -14,7 +14,7 @@ import (
 func TestPowerCuts(t *testing.T) {
 	t.Parallel()
 	tier.Slow(t, "it starts the members after many power cuts")
-	tier.Needs(t, "FUSE", members.TryDisk(t.Context()))
+	tier.Needs(t, "FUSE", probes.Disks())
 	for _, bug := range []string{"forget", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {

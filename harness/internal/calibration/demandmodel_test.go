@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
@@ -308,7 +309,7 @@ func (w *liveWorld) jepsenTest(t *testing.T) *history.History {
 	for _, e := range events {
 		text.WriteString(e.line)
 	}
-	h, _, err := exchange.Load([]byte(text.String()), exchange.Options{})
+	h, _, err := exchangetest.Load([]byte(text.String()), exchange.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

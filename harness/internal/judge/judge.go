@@ -126,7 +126,7 @@ func (r *Recorded) check(ctx context.Context, s *scenarios.Scenario) (*summary.T
 		return nil, nil, unreadable(r.Run, err)
 	}
 	if r.Online != nil {
-		r.Online.AgreeWith(ctx, stream, results, limits)
+		r.Online.Agree(ctx, stream, results, limits)
 	}
 	return tally, results, nil
 }

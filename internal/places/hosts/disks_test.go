@@ -10,13 +10,13 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/stores/members"
+	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 )
 
 // The disk of a member on a host breaks and loses power as one here.
 func TestDisks(t *testing.T) {
 	h, folder := dial(t, cluster.Host{})
-	tier.Needs(t, "FUSE", members.TryDisk(bounded(t)))
+	tier.Needs(t, "FUSE", probes.Disks())
 	// Whatever a member writes during its launch is durable, so this one waits until that is over.
 	launched := filepath.Join(t.TempDir(), "launched")
 	script := []string{"-c", `until [ -e "$0" ]; do sleep 0.01; done; while :; do echo written >data/file; done`, launched}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,7 +34,7 @@ func TestImport(t *testing.T) {
 		if strings.Contains(story, "cas=differed") {
 			cas = Differed
 		}
-		h, notes, err := Read([]byte(input), cas)
+		h, notes, err := readText([]byte(input), cas)
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
 			continue
@@ -73,11 +74,11 @@ func TestImportErrors(t *testing.T) {
 		"{:process 1 :type :ok :f :read :time 1.5}": `line 1: a :time that is not a whole number of nanoseconds: "1.5"`,
 		"1\t:invoke\t:write\t\"4":                   "line 1: unterminated string: " + cutOff,
 	} {
-		if _, _, err := Read([]byte(input), Dropped); err == nil || err.Error() != want {
+		if _, _, err := readText([]byte(input), Dropped); err == nil || err.Error() != want {
 			t.Errorf("%q\ngot  %v\nwant %s", input, err, want)
 		}
 	}
-	if h, notes, err := Read([]byte(" \n"), Dropped); err != nil || len(h.Ops) != 0 || len(notes) != 1 {
+	if h, notes, err := readText([]byte(" \n"), Dropped); err != nil || len(h.Ops) != 0 || len(notes) != 1 {
 		t.Errorf("an empty file: %v %v", notes, err)
 	}
 }
@@ -140,7 +141,7 @@ p1 n1 [10ms 11ms] delete y -> fail connection refused
 		if err := write(&b); err != nil {
 			t.Fatal(err)
 		}
-		back, notes, err := Read(b.Bytes(), Dropped)
+		back, notes, err := readText(b.Bytes(), Dropped)
 		wantsNote := name == "history.txt" // the other file has Whitewater's own form of each operation
 		hasNote := len(notes) == 1 && strings.Contains(notes[0], ":precondition-failed")
 		if err != nil || len(notes) > 0 && !hasNote || hasNote != wantsNote {
@@ -187,7 +188,7 @@ func TestRecordings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			h, _, err := Read(data, Differed)
+			h, _, err := readText(data, Differed)
 			if err != nil {
 				t.Errorf("%s: %v", file, err)
 				continue
@@ -221,7 +222,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(input)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		h, _, err := Read(data, Differed)
+		h, _, err := readText(data, Differed)
 		if err != nil {
 			return
 		}
@@ -233,7 +234,7 @@ func FuzzRead(f *testing.F) {
 			if err := write(t.Context(), &b, h.Stream()); err != nil {
 				t.Fatal(err)
 			}
-			back, _, err := Read(b.Bytes(), Differed)
+			back, _, err := readText(b.Bytes(), Differed)
 			if err != nil && (name != "text" || len(h.Ops)+len(h.Faults) > 0) {
 				t.Fatalf("%s: %v\nin\n%s", name, err, b.Bytes())
 			}
@@ -242,4 +243,18 @@ func FuzzRead(f *testing.F) {
 			}
 		}
 	})
+}
+
+// readText is loadText for a history whose registers begin empty.
+func readText(data []byte, cas FailedCAS) (*history.History, []string, error) {
+	return loadText(data, Options{FailedCAS: cas, Initial: "nil"})
+}
+
+// loadText imports a history without a temporary file, however long it is.
+func loadText(data []byte, o Options) (*history.History, []string, error) {
+	imported, err := open(context.Background(), formats, bytes.NewReader(data), o, math.MaxInt)
+	if err != nil {
+		return nil, nil, err
+	}
+	return imported.Stream.Outline, imported.Notes, nil
 }

@@ -104,7 +104,7 @@ func TestWhole(t *testing.T) {
 	if err := WriteEDN(t.Context(), &b, h.Stream()); err != nil {
 		t.Fatal(err)
 	}
-	back, notes, err := Read(b.Bytes(), Dropped)
+	back, notes, err := readText(b.Bytes(), Dropped)
 	if err != nil || len(notes) > 0 || back.String() != h.String() {
 		t.Errorf("%v %v\ngot\n%s\nwant\n%s", err, notes, back, h)
 	}
@@ -117,11 +117,11 @@ func TestWhole(t *testing.T) {
 	}
 	// Without one of its records, it is anybody's.
 	text := strings.Replace(b.String(), `, :whitewater [0 "`, `, :other [0 "`, 1)
-	back, notes, err = Read([]byte(text), Differed)
+	back, notes, err = readText([]byte(text), Differed)
 	if err != nil || back.Meta.Target != "import" || len(notes) == 0 || len(back.Faults) != 2 {
 		t.Errorf("one record is gone: %v %q\n%s", err, notes, back)
 	}
-	if back, _, err := Read([]byte("{:type :info :process :nemesis :f :record :whitewater \"status n1 [3s] down killed\"}"), Dropped); err != nil || len(back.Statuses) != 1 {
+	if back, _, err := readText([]byte("{:type :info :process :nemesis :f :record :whitewater \"status n1 [3s] down killed\"}"), Dropped); err != nil || len(back.Statuses) != 1 {
 		t.Errorf("no operations: %v", err)
 	}
 }
@@ -133,7 +133,7 @@ func TestRecordErrors(t *testing.T) {
 		`{:process 1 :type :info :f :x :whitewater "lead n1 [1s]"}`:                                        `:whitewater: line 1, column 8: no evidence line above for "n1"`,
 		`{:process 1 :type :invoke :f :x :whitewater [99999999999999999999 "p1 n1 [1ms 2ms] get x -> 3"]}`: `line 1: a :whitewater whose operation number is too large or not a number: 99999999999999999999`,
 	} {
-		if _, _, err := Read([]byte(text), Dropped); err == nil || err.Error() != want {
+		if _, _, err := readText([]byte(text), Dropped); err == nil || err.Error() != want {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)
 		}
 	}
@@ -174,11 +174,11 @@ func TestJSONErrors(t *testing.T) {
 		`{"process":1,"type":"invoke","f":"read","time":1.5}`:            `line 1: a :time that is not a whole number of nanoseconds: "1.5"`,
 		`{"process":1,"type":"invoke","value":3}`:                        "line 1: an operation without :f",
 	} {
-		if _, _, err := Read([]byte(text), Dropped); err == nil || err.Error() != want {
+		if _, _, err := readText([]byte(text), Dropped); err == nil || err.Error() != want {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)
 		}
 	}
-	if h, _, err := Read([]byte("[ ]"), Dropped); err != nil || len(h.Ops) != 0 {
+	if h, _, err := readText([]byte("[ ]"), Dropped); err != nil || len(h.Ops) != 0 {
 		t.Errorf("an empty list: %v", err)
 	}
 }
@@ -203,7 +203,7 @@ func TestExportPieces(t *testing.T) {
 	if err := errors.Join(WriteEDN(t.Context(), &edn, h.Pieces(1)), h.Pieces(1).WriteJSONL(t.Context(), &lines)); err != nil {
 		t.Fatal(err)
 	}
-	if back, _, err := Load(edn.Bytes(), Options{}); err != nil || back.String() != h.String() {
+	if back, _, err := loadText(edn.Bytes(), Options{}); err != nil || back.String() != h.String() {
 		t.Errorf("EDN (%v):\n%v\nwant:\n%v", err, back, h)
 	}
 	if back, err := history.ReadJSONL(&lines); err != nil || back.String() != h.String() {

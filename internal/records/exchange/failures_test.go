@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/exchange/exchangetest"
 )
 
 // Each failure comes before the first write of a key, and after it. One that is an answer is wrong in one of these places.
@@ -35,7 +36,7 @@ func TestFailuresThatAreAnswers(t *testing.T) {
 		write := fmt.Sprintf(line+line, "invoke", "write", "1", "nil", "ok", "write", "1", "nil")
 		failure := fmt.Sprintf(line+line, "invoke", c.f, c.value, "nil", "fail", c.f, c.value, c.err)
 		for place, text := range map[string]string{before: failure + write, after: write + failure} {
-			h, _, err := exchange.ReadEDN([]byte(text), exchange.Dropped)
+			h, _, err := exchangetest.Read([]byte(text), exchange.Dropped)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -57,7 +58,7 @@ func TestAbsentObjectsAreEmpty(t *testing.T) {
 			text := fmt.Sprintf(`{:type :invoke, :process 0, :f :read} {:type :fail, :process 0, :f :read, :error :not-found}
 				{:type :invoke, :process 0, :f %s} {:type :ok, :process 0, :f %[1]s}
 				{:type :invoke, :process 0, :f :read} {:type :ok, :process 0, :f :read, :value %s}`, change, whole)
-			h, _, err := exchange.ReadEDN([]byte(text), exchange.Dropped)
+			h, _, err := exchangetest.Read([]byte(text), exchange.Dropped)
 			if err != nil || len(h.Ops) != 3 || h.Ops[0].Result.Outcome != history.OK {
 				t.Errorf("%s, read as %s: %v\n%s", change, whole, err, h)
 			}
@@ -68,7 +69,7 @@ func TestAbsentObjectsAreEmpty(t *testing.T) {
 // Even if other failed compare-and-swaps have compared, one that the store has declined hasn't.
 func TestDeclinedCASSaysNothing(t *testing.T) {
 	const text = `{:type :invoke, :process 0, :f :cas, :value [1 2]} {:type :fail, :process 0, :f :cas, :value [1 2], :error [:abort ""]}`
-	h, _, err := exchange.ReadEDN([]byte(text), exchange.Differed)
+	h, _, err := exchangetest.Read([]byte(text), exchange.Differed)
 	if err != nil || h.Ops[0].Result.Outcome != history.Fail {
 		t.Errorf("%v\n%s", err, h)
 	}

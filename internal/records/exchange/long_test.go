@@ -50,7 +50,7 @@ func TestImportFromDisk(t *testing.T) {
 			input, _, _ = strings.Cut(rest, "-- history --\n")
 		}
 		for _, o := range []Options{{}, {Initial: "0"}, {Violates: func(h *history.History) bool { return len(h.Ops) > 0 }}} {
-			want, wantNotes, err := Load([]byte(input), o)
+			want, wantNotes, err := loadText([]byte(input), o)
 			if err != nil {
 				t.Fatalf("%s: %v", file, err)
 			}
@@ -68,12 +68,12 @@ func TestImportFromDisk(t *testing.T) {
 func TestWindowEndsAnywhere(t *testing.T) {
 	const tail = `#jepsen.history.Op{:process 0, :type :invoke, :f :write, :value "a \"b\"` + "\n" + `c"} ; a comment }
 #_ {:discarded 1}` + noBreakSpace + `{:process 0, :type :ok, :f :write, :value \é, :time nil}]`
-	want, _, err := Read([]byte("["+tail), Dropped)
+	want, _, err := readText([]byte("["+tail), Dropped)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for inside := range len(tail) + 2 {
-		got, _, err := Read([]byte("["+strings.Repeat(" ", chunkBytes-inside)+tail), Dropped)
+		got, _, err := readText([]byte("["+strings.Repeat(" ", chunkBytes-inside)+tail), Dropped)
 		if err != nil || got.String() != want.String() {
 			t.Fatalf("the window has %d bytes of the operations: %v\n%v", inside, err, got)
 		}
@@ -114,7 +114,7 @@ func TestManyChunks(t *testing.T) {
 			t.Errorf("%s: %d operations", name, len(h.Ops))
 		}
 		last := strings.LastIndex(c.text, "ok")
-		_, _, err := Read([]byte(c.text[:last]+"invoke"+c.text[last+len("ok"):]), Dropped)
+		_, _, err := readText([]byte(c.text[:last]+"invoke"+c.text[last+len("ok"):]), Dropped)
 		if want := fmt.Sprintf("line %d: process 1 invokes", c.lastLine); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", name, err, want)
 		}

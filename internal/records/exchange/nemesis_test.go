@@ -27,7 +27,7 @@ func TestNemesis(t *testing.T) {
 			f, value, _ := strings.Cut(line, " ")
 			edn += "{:process :nemesis, :type :info, :f :" + f + ", :value " + value + "}\n"
 		}
-		h, notes, err := Read([]byte(strings.ReplaceAll(edn, ":value }", ":value nil}")), Dropped)
+		h, notes, err := readText([]byte(strings.ReplaceAll(edn, ":value }", ":value nil}")), Dropped)
 		if err != nil {
 			t.Errorf("%s: %v", c.story, err)
 			continue
@@ -64,7 +64,7 @@ func TestWhatValuesMean(t *testing.T) {
 			words := strings.SplitN(line, " ", 3)
 			edn += "{:process 0, :type :" + words[0] + ", :f :" + words[1] + ", :value " + words[2] + "}\n"
 		}
-		h, _, err := Read([]byte(edn), Dropped)
+		h, _, err := readText([]byte(edn), Dropped)
 		if err != nil {
 			t.Errorf("%s: %v", c.story, err)
 			continue

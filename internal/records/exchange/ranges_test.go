@@ -28,7 +28,7 @@ func TestRanges(t *testing.T) {
 		"numeric bounds":       {write + done("write", `[5 1]`, `[5 1]`) + done("range", `[1 10]`, `{5 1}`), "no model of :range", checker.Pass},
 		"values have versions": {write + done("range", `["a" "z"]`, `{"a" [7 1]}`), ":range returned", checker.Pass},
 	} {
-		h, _, err := Read([]byte(test.text), Dropped)
+		h, _, err := readText([]byte(test.text), Dropped)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}

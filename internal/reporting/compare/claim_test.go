@@ -69,7 +69,7 @@ func TestClaimsDecide(t *testing.T) {
 		t.Errorf("exit %d: %s", c.Exit, c.Reason)
 	}
 	var text, doc bytes.Buffer
-	if err := compare.WriteText(&text, c); err != nil {
+	if err := writeText(&text, c); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"\n  ✓ read.p50{quiet} < +30%  +9.1 % (", "\n  ? read.p95{quiet} < +5%   it was not measured", "\n  ✗ read.p50{quiet} < +5%   +9.1 % (", "CLAIM MISSED  claim missed"} {

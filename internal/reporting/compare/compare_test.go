@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"io/fs"
 	"math"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
 	"github.com/whitewater-kv/whitewater/internal/seed"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -82,7 +84,7 @@ func TestPlantedSlowdown(t *testing.T) {
 		}
 	}
 	var out bytes.Buffer
-	if err := compare.WriteText(&out, c); err != nil {
+	if err := writeText(&out, c); err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "slowdown.txt", out.String())
@@ -162,7 +164,7 @@ func TestNewViolation(t *testing.T) {
 	if !json.Valid(out.Bytes()) || !strings.Contains(out.String(), `"verdict": "REGRESSION"`) {
 		t.Errorf("%s", out.String())
 	}
-	if err := compare.WriteText(&out, c); err != nil {
+	if err := writeText(&out, c); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -256,4 +258,10 @@ func golden(t *testing.T, name, got string) {
 	if got != string(want) {
 		t.Errorf("%s differs (make golden rewrites it):\n%s", path, got)
 	}
+}
+
+// writeText writes the whole comparison as the command does for a terminal.
+func writeText(w io.Writer, c *compare.Comparison) error {
+	_, err := io.WriteString(escape.Lines(w), c.Text(true, 0))
+	return err
 }

@@ -19,7 +19,7 @@ func TestMembersMemory(t *testing.T) {
 	}
 	c := compare.Compare(runs(100e6), runs(200e6), .05)
 	var text strings.Builder
-	if err := compare.WriteText(&text, c); err != nil {
+	if err := writeText(&text, c); err != nil {
 		t.Fatal(err)
 	}
 	if got := strings.Join(strings.Fields(text.String()), " "); c.Exit != summary.ExitPass || !strings.Contains(got, "members.memory.max 100 MB 200 MB +99.8 %") {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
@@ -20,12 +19,6 @@ import (
 var marks = map[string]string{"same": "~", "better": "✓", "worse": "✗", "undecided": "?", "too few runs": "?"}
 
 var claimMarks = map[claims.Verdict]string{claims.Met: "✓", claims.Missed: "✗", claims.Inconclusive: "?"}
-
-// WriteText writes the whole comparison for a terminal.
-func WriteText(w io.Writer, c *Comparison) error {
-	_, err := io.WriteString(escape.Lines(w), c.Text(true, 0))
-	return err
-}
 
 // Text returns the comparison with its verdict first, in lines of a width; 0 = any. Unless it is verbose, it leaves out the tests' figures,
 // and all explanations but the first.

@@ -68,7 +68,7 @@ func TestCountedWork(t *testing.T) {
 		if got.Exit != c.exit || !strings.Contains(got.Reason, c.reason) {
 			t.Errorf("%s: exit %d: %s", name, got.Exit, got.Reason)
 		}
-		for _, write := range []func(io.Writer, *compare.Comparison) error{compare.WriteText, compare.WriteJSON, compare.WriteJUnit, compare.WriteMarkdown, html.WriteComparison} {
+		for _, write := range []func(io.Writer, *compare.Comparison) error{writeText, compare.WriteJSON, compare.WriteJUnit, compare.WriteMarkdown, html.WriteComparison} {
 			var b strings.Builder
 			if err := write(&b, got); err != nil || strings.Contains(b.String(), "NaN %") || strings.Contains(b.String(), "used different machines") {
 				t.Errorf("%s: %v\n%s", name, err, b.String())
@@ -92,7 +92,7 @@ func TestCountedBaseline(t *testing.T) {
 	}
 	c := compare.Compare(base, counted(1, 4000), compare.UsualTolerance)
 	var text, markdown, junit, page strings.Builder
-	compare.WriteText(&text, c)
+	writeText(&text, c)
 	compare.WriteMarkdown(&markdown, c)
 	compare.WriteJUnit(&junit, c)
 	html.WriteComparison(&page, c)

@@ -14,7 +14,7 @@ import (
 // LiveMetrics serve the metrics of a run while it goes on, for Prometheus.
 type LiveMetrics struct {
 	live   *metrics.Live
-	addr   string
+	addr   string // with the port that was free, if none was named
 	stop   context.CancelFunc
 	served sync.WaitGroup
 	err    error
@@ -35,9 +35,6 @@ func Metrics(addr string) (*LiveMetrics, error) {
 	m.served.Go(func() { m.err = Serve(ctx, listener, headers(mux)) })
 	return m, nil
 }
-
-// Addr is the address that is listened at: the port that was free, if none was named.
-func (m *LiveMetrics) Addr() string { return m.addr }
 
 // Update takes in what was recorded since the last time. It is made to be called by the harness once a second, away
 // from the measuring path, and never fails.

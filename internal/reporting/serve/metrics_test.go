@@ -39,7 +39,7 @@ func TestMetrics(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	body, header := fetch(t, "http://"+m.Addr()+"/metrics")
+	body, header := fetch(t, "http://"+m.addr+"/metrics")
 	for _, want := range []string{`whitewater_ops_total{op="write",outcome="ok",`, `whitewater_fault_active{kind="kill",node="n2",id="0"} 1`, "# EOF\n"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("lacks %s in\n%s", want, body)
@@ -51,12 +51,12 @@ func TestMetrics(t *testing.T) {
 	if err := m.Close(); err != nil {
 		t.Error(err)
 	}
-	again, err := net.Listen("tcp", m.Addr())
+	again, err := net.Listen("tcp", m.addr)
 	if err != nil {
 		t.Fatalf("the port is not free: %v", err)
 	}
 	defer again.Close()
-	if _, err := Metrics(m.Addr()); err == nil {
+	if _, err := Metrics(m.addr); err == nil {
 		t.Error("two listen at one address")
 	}
 }

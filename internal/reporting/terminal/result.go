@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -16,11 +15,6 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
-
-// Header is the first line of a run: program, scenario, target and seed.
-func Header(program string, m history.Meta) string {
-	return fmt.Sprintf("%s · %s · %s × %d · seed %d", program, m.Scenario, m.System(), len(m.Nodes), m.Seed)
-}
 
 // WriteResult writes the result of a run: the verdict with its claims or proof, what was tested, the tables of operations, faults, members,
 // and errors, and where the report is.

@@ -2,6 +2,7 @@ package terminal_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -53,7 +54,7 @@ func result(t *testing.T, h *history.History, results []checker.Result, style te
 	s := summary.Summarise(h, results, summary.Options{Program: "whitewater 0.1.0", Claims: all, Report: "runs/latest/report.html",
 		Reproduce: summary.Reproduce{Command: "whitewater replay 20261122T061500Z-7f3a"}})
 	var out bytes.Buffer
-	out.WriteString(terminal.Header("whitewater 0.1.0", h.Meta) + "\n")
+	fmt.Fprintf(&out, "whitewater 0.1.0 · %s · %s × %d · seed %d\n", h.Meta.Scenario, h.Meta.System(), len(h.Meta.Nodes), h.Meta.Seed)
 	if err := terminal.WriteResult(&out, s, style); err != nil {
 		t.Fatal(err)
 	}

@@ -128,26 +128,6 @@ func TestSearchesTable(t *testing.T) {
 	}
 }
 
-// The table names the first release with the fix on each branch, even if searches run a later one.
-func TestTableReleases(t *testing.T) {
-	var table strings.Builder
-	if err := WriteBugs(&table); err != nil {
-		t.Fatal(err)
-	}
-	for id, want := range map[string]string{
-		"15656":               "3.4.0–3.4.25, 3.5.0–3.5.8 | 3.4.26, 3.5.9",
-		"14891":               "3.5.6 | 3.5.7",
-		"18667":               "3.4.0–3.4.x, 3.5.0–3.5.x, 3.6.0–3.6.x | 3.7.0 (no fix for 3.4, 3.5, 3.6)",
-		"GHSA-xg4h-6gfc-h4m8": "3.4.0–3.4.x, 3.5.0–3.5.32, 3.6.0–3.6.13, 3.7.0 | 3.5.33, 3.6.14, 3.7.1 (no fix for 3.4)",
-		"22376":               "3.4.34–3.4.x, 3.5.16–3.5.x, 3.6.0 and later | open",
-	} {
-		b, _ := known.Find(id)
-		if !strings.Contains(table.String(), b.Title+" | "+want+" |\n") {
-			t.Errorf("%s: no %q in\n%s", id, want, table.String())
-		}
-	}
-}
-
 // Any file of searches for specimens is refused by its name, or gives a table.
 func FuzzSearches(f *testing.F) {
 	for _, seed := range []string{"", "null\n\n{}", `{"bug":14370,"seconds":-1,"fixed_found":9}`, `{"time":"soon"}`,

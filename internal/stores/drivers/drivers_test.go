@@ -2,19 +2,15 @@ package drivers
 
 import "testing"
 
-func TestFind(t *testing.T) {
+func TestEveryDriverIsComplete(t *testing.T) {
+	names := map[string]bool{}
 	for _, d := range All {
-		if found, err := Find(d.Name); err != nil || found.Name != d.Name {
-			t.Errorf("%s: %v, %v", d.Name, found.Name, err)
+		if d.Name == "" || names[d.Name] {
+			t.Errorf("the name %q is empty, or is used twice", d.Name)
 		}
+		names[d.Name] = true
 		if d.Doc == "" || d.Launch == nil {
 			t.Errorf("%s has no doc or cannot be launched", d.Name)
 		}
-	}
-	if d, err := Find(""); err != nil || d.Name != All[0].Name {
-		t.Errorf("the default is %q, %v", d.Name, err)
-	}
-	if _, err := Find("nosuch"); err == nil {
-		t.Error("found a driver that does not exist")
 	}
 }

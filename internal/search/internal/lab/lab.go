@@ -26,7 +26,7 @@ type Lab struct {
 	mayFail  bool // the jobs that are under way
 }
 
-// New returns a lab that gets its results from a function.
+// New returns a lab that gets its results from a function, for tests of experiments. The program uses Start.
 func New(carryOut func(campaign.Job) campaign.Result) *Lab {
 	return &Lab{carryOut: func(jobs []campaign.Job) iter.Seq2[int, campaign.Result] {
 		return func(yield func(int, campaign.Result) bool) {

@@ -108,11 +108,6 @@ func (e *Entry) reaches(p point) (found bool) {
 	return found
 }
 
-// Reaching returns the entries that have entered a function.
-func (c *Corpus) Reaching(function string) []*Entry {
-	return slices.DeleteFunc(slices.Clone(c.Entries), func(e *Entry) bool { return !e.reaches(point{function: function}) })
-}
-
 func (c *Corpus) nameOf(s *scenarios.Scenario) string {
 	return fmt.Sprintf("%s%.*x", KeptPrefix, c.layout.NameBytes, sha256.Sum256(s.Brief()))
 }

@@ -5,9 +5,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/corpus"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
@@ -87,7 +89,7 @@ func TestTheCorpusServesAnotherBuild(t *testing.T) {
 			t.Fatal(err)
 		}
 		second := searchIn(t, dir, "/second/build", "added", "quota", "serve")
-		kept := second.scenarios.Reaching(rare)
+		kept := slices.DeleteFunc(slices.Clone(second.scenarios.Entries), func(e *corpus.Entry) bool { return !slices.Contains(e.Functions, rare) })
 		if len(kept) != 1 {
 			t.Fatalf("%d entries have reached the rare function", len(kept))
 		}
