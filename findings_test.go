@@ -10,18 +10,8 @@ import (
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 )
-
-// withoutNetworks is an environment variable that makes this program one whose TestMain doesn't allow target.net.
-const withoutNetworks = "WHITEWATER_TEST_WITHOUT_NETWORKS"
-
-func TestMain(m *testing.M) {
-	if os.Getenv(withoutNetworks) != "" || !netns.MaybeKeep() {
-		m.Run()
-	}
-}
 
 const finding = `version: 1
 finding: { title: Stale read, symptoms: ["data: *"], failures: 24, runs: 24 }
@@ -80,7 +70,7 @@ func TestAFindingWithNetworks(t *testing.T) {
 
 	// Without networks, the test falls back, and fails on the store with the bug.
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), variable+"="+config.Scenario, withoutNetworks+"=1")
+	cmd.Env = append(os.Environ(), variable+"="+config.Scenario, "PATH="+withoutNetworks(t))
 	out, err := cmd.CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "STILL THERE") || !strings.Contains(string(out), "fallback  real time without target.net") {
 		t.Errorf("got %v and\n%s", err, out)
@@ -91,4 +81,14 @@ func TestAFindingWithNetworks(t *testing.T) {
 		tier.Lacks(t, "network namespaces")
 	}
 	whitewater.Test(t, config)
+}
+
+// withoutNetworks returns a PATH on which network namespaces can't be created.
+func withoutNetworks(t *testing.T) string {
+	dir := t.TempDir()
+	script := "#!/bin/sh\necho 'unshare: unshare failed: Operation not permitted' >&2\nexit 1\n"
+	if err := os.WriteFile(filepath.Join(dir, "unshare"), []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	return dir + string(os.PathListSeparator) + os.Getenv("PATH")
 }

@@ -92,6 +92,7 @@ import "embed"
 //go:embed internal/machine/procs/*[^t].go
 //go:embed internal/machine/refusals/*[^t].go
 //go:embed internal/machine/rejoin/*[^t].go
+//go:embed internal/machine/role/*[^t].go
 //go:embed internal/machine/room/*[^t].go
 //go:embed internal/machine/signals/*[^t].go
 //go:embed internal/machine/sleep/*[^t].go
@@ -136,6 +137,7 @@ import "embed"
 //go:embed internal/simulation/tracer/sandbox/*[^t].go
 //go:embed internal/simulation/tracer/vdso/*[^t].go internal/simulation/tracer/vdso/code_linux_amd64.s
 //go:embed internal/simulation/work/*[^t].go
+//go:embed internal/source/gomod/*[^t].go internal/source/gomod/dependent.go
 //go:embed internal/stores/antithesis/*[^t].go
 //go:embed internal/stores/compose/*[^t].go internal/stores/compose/placement.go
 //go:embed internal/stores/connpool/*[^t].go internal/stores/connpool/client.go

@@ -95,6 +95,8 @@ func (cfg Config) check() error {
 		return errors.New("harness.Config: Driver has no Launch function")
 	case cfg.Store == "":
 		return errors.New("harness.Config: Store is missing: the directory for all runs")
+	case cfg.Generators > 1 && !canGenerate.Load():
+		return errors.New("harness.Config: Generators needs a call to harness.MaybeGenerate at the start of main or TestMain")
 	case cfg.Scenario.Checker.PowerCuts && cfg.Driver.PowerCuts == nil:
 		return ErrNoPowerCuts
 	}

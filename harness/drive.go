@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/faults"
@@ -136,9 +137,13 @@ func loadAndBreak(ctx context.Context, run *live.Run, kind load.Kind) {
 	run.FinishedAt.Store(int64(end))
 }
 
+// canGenerate says that this program calls MaybeGenerate. Otherwise, a generator would run the rest of its main function.
+var canGenerate atomic.Bool
+
 // MaybeGenerate sends a part of a run's load, if the harness has started this process for that, and reports whether it was. Programs that
 // use Config.Generators call it first in main. The drivers are those that open clients, by their Join.
 func MaybeGenerate(drivers []cluster.Driver) bool {
+	canGenerate.Store(true)
 	if os.Getenv(load.GeneratorVariable) == "" {
 		return false
 	}

@@ -39,7 +39,6 @@ func ask(ctx context.Context, tools *cluster.Tools, path string) (*binary, error
 	}
 	hint := "the binary must be an etcd server"
 	if path == "" {
-		hint = "name an etcd binary, or call MaybeMain of package cluster/etcd/member first in main or TestMain"
 		self, err := os.Executable()
 		if err != nil {
 			return nil, environment(err, "")

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/places/hosts"
@@ -17,7 +16,7 @@ import (
 
 // The test binary also runs as a member, and as a harness that is killed.
 func TestMain(m *testing.M) {
-	if hosts.MaybeServe() || member.MaybeMain() {
+	if hosts.MaybeServe() {
 		return
 	}
 	if ran, err := MaybeClient(); ran {

@@ -15,28 +15,16 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/machine/clocks"
-	"github.com/whitewater-kv/whitewater/internal/machine/container"
-	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/stores/drivers"
-	"github.com/whitewater-kv/whitewater/internal/stores/maelstrom"
-	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
-// TestMain lets the test's own program be a member of a cluster, and the whitewater that the stories call.
+// TestMain lets the test's own program be a load generator, a client program, and the whitewater that the stories call.
 func TestMain(m *testing.M) {
-	if code, ran := container.MaybeEnter(); ran {
-		os.Exit(code)
-	}
-	if harness.MaybeGenerate(drivers.All) || members.MaybeEnter() || member.MaybeMain() || netns.MaybeKeep() || clocks.MaybeTick() {
+	if harness.MaybeGenerate(drivers.All) {
 		return
-	}
-	if code, ran := maelstrom.MaybeBridge(); ran {
-		os.Exit(code)
 	}
 	if ran, err := etcd.MaybeClient(); ran {
 		if err != nil {

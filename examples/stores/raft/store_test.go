@@ -16,7 +16,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if !members.MaybeEnter() && !hosts.MaybeServe() {
+	if !hosts.MaybeServe() {
 		tier.MostlyWaiting()
 		os.Exit(m.Run())
 	}

@@ -21,6 +21,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"path"
 	"slices"
@@ -146,7 +147,7 @@ func shape(s *source) (found []string) {
 	for n := range ast.Preorder(s.file) {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			if n.Name.Name == "init" && n.Recv == nil {
+			if n.Name.Name == "init" && n.Recv == nil && !onlyPlaysRole(n.Body) {
 				found = append(found, s.at(n.Pos(), "func init: call a named function instead, so that readers see when it runs"))
 			}
 		case *ast.InterfaceType:
@@ -156,4 +157,13 @@ func shape(s *source) (found []string) {
 		}
 	}
 	return found
+}
+
+// onlyPlaysRole reports whether a function is a single call of role.Play, which must come before main.
+func onlyPlaysRole(body *ast.BlockStmt) bool {
+	if len(body.List) != 1 {
+		return false
+	}
+	statement, ok := body.List[0].(*ast.ExprStmt)
+	return ok && strings.HasPrefix(types.ExprString(statement.X), "role.Play(")
 }

@@ -51,6 +51,7 @@ func TestTeeth(t *testing.T) {
 		{"an unexported one", "cluster/x.go", `type I interface{ M() []*state }`, "can't name state"},
 		{"an unexported method", "cluster/x.go", `type I interface{ seal() }`, "can't name seal"},
 		{"init", "store/x.go", `func init() {}`, "func init"},
+		{"an init that does more than play a role", "store/x.go", `func init() { role.Play(a, b); c() }`, "func init"},
 		{"blank import", "store/x.go", `import _ "net/http/pprof"`, "what it does is hidden"},
 		{"untyped payload", "store/x.go", `var x interface{}`, "give the payload a type"},
 		{"vague", "internal/util/x.go", ``, "says nothing of its purpose"},

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/machine/disk"
 )
 
 // server is one of those in testdata.
@@ -89,9 +88,6 @@ func (s server) targetFile(t *testing.T, setting string) string {
 var programDir string
 
 func TestMain(m *testing.M) {
-	if disk.MaybeEnter() { // the probe for FUSE starts this program
-		return
-	}
 	tier.MostlyWaiting()
 	m.Run()
 	os.RemoveAll(programDir)

@@ -9,34 +9,29 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
 // Env marks the process that Try starts; its value is "1".
-const Env = "WHITEWATER_CLOCK"
+const Env = role.Clock
 
-// ticks says that this program has called MaybeTick, so that Try can start it.
-var ticks bool
+func init() { role.Play(role.Clock, tick) }
 
-// MaybeTick reads the clock until the process is killed, if it was started for that, and reports whether it was. Call it first in main.
-func MaybeTick() bool {
-	ticks = true
-	if os.Getenv(Env) != "1" {
-		return false
-	}
+// tick reads the clock until the process is killed.
+func tick() (code int) {
 	start := time.Now()
 	for now := range time.Tick(time.Millisecond) {
 		if now.Sub(start) > time.Minute { // it is killed much earlier
 			break
 		}
 	}
-	return true
+	return 0
 }
 
-// Try changes the clock of a process of this same program, and returns why that isn't possible on this machine, or nil. In a program
-// that doesn't call MaybeTick, it only checks the platform.
+// Try changes the clock of a process of this same program, and returns why that isn't possible on this machine, or nil.
 func Try(ctx context.Context) (err error) {
-	if err := Supported(); err != nil || !ticks {
+	if err := Supported(); err != nil {
 		return err
 	}
 	self, err := os.Executable()

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 const (
@@ -20,7 +22,7 @@ const (
 	// replace Spec.Command.
 	Program = "whitewater-container"
 	// InitName is the process name of a container's init process in real time.
-	InitName = "whitewater-init"
+	InitName = role.Container
 	// StateDir is the directory for the states of containers, in the working directory of Program.
 	StateDir = "containers"
 )

@@ -12,37 +12,25 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 // setupFailed is the exit code of a container that couldn't be started, as in Docker.
 const setupFailed = 125
 
-// MaybeEnter becomes a container's init process if Launcher has started this one. If it returns true, the process must exit with the code.
-// Call it first in main, and in TestMain if tests start containers.
-func MaybeEnter() (code int, ran bool) {
-	enters = true
-	if !isInit {
-		return 0, false
-	}
+func init() { role.Play(role.Container, beInit) }
+
+// beInit is the init process of a container that Launcher has started. It stays on the main thread, on which Go initializes packages.
+// Capabilities and filters belong to a thread, and those of the main one decide who may write to /proc/1/fd/1.
+func beInit() (code int) {
+	runtime.LockOSThread()
 	code, err := enter(os.Args[2:])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, failurePrefix+err.Error())
-		return setupFailed, true
+		return setupFailed
 	}
-	return code, true
-}
-
-// isInit says that Launcher has started this process.
-var isInit = claimMainThread()
-
-// claimMainThread keeps an init process on its main thread, which is only certain during initialization. Capabilities and filters belong
-// to a thread, and those of the main one decide who may write to /proc/1/fd/1.
-func claimMainThread() bool {
-	if len(os.Args) < 2 || os.Args[1] != Program {
-		return false
-	}
-	runtime.LockOSThread()
-	return true
+	return code
 }
 
 func enter(args []string) (code int, err error) {

@@ -4,7 +4,4 @@ package container
 
 import "errors"
 
-// MaybeEnter returns false, because only Linux has containers.
-func MaybeEnter() (code int, ran bool) { return 0, false }
-
 func makePipe(string) error { return errors.ErrUnsupported }

@@ -2,17 +2,15 @@ package container
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"strconv"
 	"strings"
 	"syscall"
-)
 
-// enters says that this program has called MaybeEnter, so that it can start itself in a container's namespaces.
-var enters bool
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
+)
 
 // mapUser is the option of unshare that names a container's user.
 const mapUser = "--map-user="
@@ -22,15 +20,12 @@ const mapUser = "--map-user="
 // This program is the container's init process, so the server gets signals as it would with "init: true". The processes around the server
 // ignore those that ask it to stop or to print its stacks, because the container would end with them.
 func Launcher(user User) ([]string, error) {
-	if !enters {
-		return nil, errors.New("only the whitewater command can start containers")
-	}
 	self, err := os.Executable()
 	return []string{
 		"/bin/sh", "-c", `trap "" TERM QUIT; exec "$@"`, "sh",
 		"unshare", "--user", fmt.Sprint(mapUser, user.UID), fmt.Sprint("--map-group=", user.GID), "--keep-caps",
 		"--mount", "--pid", "--uts", "--ipc", "--kill-child", "--",
-		self, Program,
+		self, role.Container,
 	}, err
 }
 

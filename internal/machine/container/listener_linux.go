@@ -12,6 +12,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 // Listen installs a seccomp filter in the current thread, and returns the descriptor that gets the given calls. Linux allows a process only
@@ -42,7 +44,7 @@ func installFilter(filter []syscall.SockFilter, flags uintptr) (listener int, er
 
 // CallsOf returns the calls that a listener must take for a command, if that launches a container as root.
 func CallsOf(command []string) []uint32 {
-	if slices.Contains(command, Program) && slices.Contains(command, mapUser+"0") {
+	if slices.Contains(command, role.Container) && slices.Contains(command, mapUser+"0") {
 		return identityCalls
 	}
 	return nil

@@ -5,10 +5,14 @@
 // nobody else sees the mount, and it ends with the process. Syncs aren't passed on, because the machine itself doesn't lose its power.
 package disk
 
-import "github.com/whitewater-kv/whitewater/internal/machine/writelog"
+import (
+	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
+)
 
 // Env marks a process that should mount its folder and then become another program; its value is "1".
-const Env = "WHITEWATER_DISK"
+const Env = role.Disk
 
 // Kinds of operations before which the power can fail.
 const (

@@ -29,9 +29,6 @@ import (
 
 // TestMain lets the test's own program be the process that uses a disk.
 func TestMain(m *testing.M) {
-	if MaybeEnter() {
-		return
-	}
 	if len(os.Args) > 1 && os.Args[1] == "script" {
 		for _, line := range os.Args[2:] {
 			result := "ok"

@@ -10,37 +10,31 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
-// able says that this program calls MaybeEnter, so it can start itself to mount a folder.
-var able atomic.Bool
+func init() { role.Play(role.Disk, mountAndExec) }
 
-// MaybeEnter mounts a folder and becomes another program, if this process was started for that. It returns false otherwise, and true if
-// it fails. Call it first in main, and in TestMain if tests use disks. The arguments are the folder, the program, and its arguments. The
-// standard input is a socket to the harness, which gets the mount's descriptor and answers when it serves the folder.
-func MaybeEnter() bool {
-	able.Store(true)
-	if os.Getenv(Env) != "1" || len(os.Args) < 3 {
-		return false
-	}
+// mountAndExec mounts a folder and becomes another program, so it only returns if it fails. The arguments are the folder, the program,
+// and its arguments. The standard input is a socket to the harness, which gets the mount's descriptor and answers when it serves the folder.
+func mountAndExec() (code int) {
 	runtime.LockOSThread() // rights belong to a thread
 	conn, err := net.FileConn(os.Stdin)
 	if err != nil {
-		return true
+		return 1
 	}
 	harness, ok := conn.(*net.UnixConn)
 	if !ok {
-		return true
+		return 1
 	}
 	if err := enter(harness, os.Args[1], os.Args[2:]); err != nil {
 		_ = procs.Hand(harness, 0, err)
 		fmt.Fprintln(os.Stderr, err)
 	}
-	return true
+	return 1
 }
 
 func enter(harness *net.UnixConn, folder string, command []string) error {

@@ -12,9 +12,6 @@ import (
 
 var errSystem = errors.New("disk faults need FUSE and mount namespaces, which only Linux has")
 
-// MaybeEnter returns false: there is nothing to mount.
-func MaybeEnter() bool { return false }
-
 // Disk is the disk of one process, which this system can't control.
 type Disk struct{ Options }
 

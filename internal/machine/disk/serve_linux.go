@@ -30,9 +30,6 @@ const (
 
 // Start starts a process that sees the folder through this disk. No earlier one may still run.
 func (d *Disk) Start(c procs.Command) (*procs.Process, error) {
-	if !able.Load() {
-		return nil, errors.New("disk faults need a call to members.MaybeEnter at the start of main or TestMain")
-	}
 	program, err := exec.LookPath(c.Path)
 	if err != nil {
 		return nil, err

@@ -18,13 +18,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
-func TestMain(m *testing.M) {
-	if netns.MaybeKeep() {
-		return
-	}
-	os.Exit(m.Run())
-}
-
 // payloadBytes is several congestion windows, but fits into a socket's send buffer.
 const payloadBytes = 60_000
 

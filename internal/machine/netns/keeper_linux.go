@@ -11,6 +11,7 @@ import (
 	"unsafe"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 // ready is the keeper's first message. Any other one is the reason why there is no network.
@@ -19,20 +20,18 @@ const ready = "ready"
 // The messages that ask the keeper for a socket.
 const tcpSocket, udpSocket, routeSocket, diagnosisSocket = "t", "u", "r", "d"
 
-// MaybeKeep keeps a network if this process was started for that, and reports whether it did. Call it first in main, and in TestMain
-// if tests open networks. The keeper's standard input is a socket, on which it answers each message with a descriptor: an address of four
-// bytes with the end of a new tunnel, and any other message with the kind of socket that it names.
-func MaybeKeep() bool {
-	if keeps = true; os.Getenv(Env) != "1" {
-		return false
-	}
+func init() { role.Play(role.Network, keep) }
+
+// keep keeps a network until the harness no longer needs it. The keeper's standard input is a socket, on which it answers each message
+// with a descriptor: an address of four bytes with the end of a new tunnel, and any other message with the kind of socket that it names.
+func keep() (code int) {
 	conn, err := net.FileConn(os.Stdin)
 	if err != nil {
-		return true
+		return 1
 	}
 	harness, ok := conn.(*net.UnixConn)
 	if !ok {
-		return true
+		return 1
 	}
 	defer harness.Close()
 	// As in Docker, any process may listen on a low port, and ping. Where these files are read-only, a program that tries says why it can't.
@@ -43,16 +42,16 @@ func MaybeKeep() bool {
 		word = "set up 127.0.0.1: " + err.Error()
 	}
 	if _, err := harness.Write([]byte(word)); err != nil {
-		return true
+		return 1
 	}
 	request := make([]byte, 4)
 	for {
 		n, err := harness.Read(request)
 		if n == 0 || err != nil {
-			return true // the harness has ended, or needs the network no longer
+			return 0 // the harness has ended, or needs the network no longer
 		}
 		if err := hand(harness, request[:n]); err != nil {
-			return true
+			return 1
 		}
 	}
 }

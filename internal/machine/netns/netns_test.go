@@ -19,11 +19,8 @@ import (
 
 const address = "127.0.0.1:4000"
 
-// TestMain lets the test's own program be a keeper, and one that connects to the address.
+// TestMain lets the test's own program be one that connects to the address.
 func TestMain(m *testing.M) {
-	if MaybeKeep() {
-		return
-	}
 	if len(os.Args) > 1 && os.Args[1] == "connect" {
 		conn, err := net.Dial("tcp", address)
 		if err != nil {

@@ -14,9 +14,6 @@ import (
 
 var errSystem = errors.New("only Linux has network namespaces")
 
-// MaybeKeep returns false: there is nothing to keep.
-func MaybeKeep() bool { return false }
-
 // Space is a network of its own, which this system doesn't have.
 type Space struct{}
 

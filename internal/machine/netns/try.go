@@ -10,9 +10,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
-// keeps says that this program has called MaybeKeep, so that it can be started as a keeper.
-var keeps bool
-
 // Try creates a network, and returns why that failed, or nil.
 func Try(ctx context.Context) error {
 	return withSpace(ctx, func(*Space) error { return nil })
@@ -32,9 +29,6 @@ func TryAddress(ctx context.Context) error {
 }
 
 func withSpace(ctx context.Context, use func(*Space) error) error {
-	if !keeps {
-		return errors.New("only the whitewater command can create network namespaces")
-	}
 	folder, err := os.MkdirTemp("", "whitewater-network-")
 	if err != nil {
 		return err

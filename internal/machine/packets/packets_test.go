@@ -7,23 +7,14 @@ import (
 	"context"
 	"io"
 	"net"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
-
-func TestMain(m *testing.M) {
-	if netns.MaybeKeep() {
-		return
-	}
-	os.Exit(m.Run())
-}
 
 // Connections arrive whole, whatever happens to their packets, and nothing passes when all of them are lost.
 func TestNetwork(t *testing.T) {

@@ -18,12 +18,11 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // The test binary is also the agent, and a process on a host.
 func TestMain(m *testing.M) {
-	if members.MaybeEnter() || MaybeServe() {
+	if MaybeServe() {
 		return
 	}
 	if len(os.Args) == 2 && os.Args[1] == "member" {

@@ -2,21 +2,13 @@ package drivers
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
-	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 )
-
-func TestMain(m *testing.M) {
-	if !member.MaybeMain() {
-		os.Exit(m.Run())
-	}
-}
 
 // Hosts and Kube are enough to choose the site, which refuses power cuts before it connects to anything.
 func TestPowerCutsElsewhere(t *testing.T) {

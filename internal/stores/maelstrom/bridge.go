@@ -16,11 +16,13 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 // Variable makes this program a bridge for the node that its arguments start. Its value has the member's name, and then
 // the address of each member, also its own: "n1 n1=127.0.0.1:41001 n2=127.0.0.1:41002".
-const Variable = "WHITEWATER_MAELSTROM_BRIDGE"
+const Variable = role.Bridge
 
 const (
 	initTimeout = 20 * time.Second
@@ -29,16 +31,10 @@ const (
 	redialEvery = 20 * time.Millisecond
 )
 
-// enabled says that this program can be a bridge.
-var enabled bool
-
 // Program returns the path of a program that can be a bridge.
 func Program() (string, error) {
 	if otherProgram != "" {
 		return otherProgram, nil
-	}
-	if !enabled {
-		return "", errors.New("api: maelstrom only works with the whitewater command")
 	}
 	return os.Executable()
 }
@@ -48,13 +44,11 @@ var otherProgram string
 // UseProgram has Program return a path that starts the bridge in another way, as in a simulation.
 func UseProgram(path string) { otherProgram = path }
 
-// MaybeBridge must be called at the start of main. If this process is a bridge, it returns when its node has ended,
-// with the node's exit code.
-func MaybeBridge() (code int, ran bool) {
+func init() { role.Play(role.Bridge, beBridge) }
+
+// beBridge returns when the bridge's node has ended, with the node's exit code.
+func beBridge() (code int) {
 	words := strings.Fields(os.Getenv(Variable))
-	if enabled = true; len(words) == 0 || len(os.Args) < 2 {
-		return 0, false
-	}
 	os.Unsetenv(Variable)
 	b := &bridge{name: words[0], addresses: map[string]string{}, ready: make(chan struct{})}
 	for _, word := range words[1:] {
@@ -63,12 +57,12 @@ func MaybeBridge() (code int, ran bool) {
 	}
 	err := b.run(exec.Command(os.Args[1], os.Args[2:]...))
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
-		return exit.ExitCode(), true
+		return exit.ExitCode()
 	} else if err != nil {
 		fmt.Fprintln(os.Stderr, err)
-		return 1, true
+		return 1
 	}
-	return 0, true
+	return 0
 }
 
 // bridge has goroutines that last as long as its process.

@@ -12,14 +12,9 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/machine/disk"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 )
-
-// MaybeEnter must be called first in main, and in TestMain, of programs that launch members with disks of their own. If it returns true,
-// the process must end.
-func MaybeEnter() bool { return disk.MaybeEnter() }
 
 // addDisks gives each member a disk of its own, if the spec asks for that. If a machine has none, faults that need them say so.
 func (g *Group) addDisks(ctx context.Context) error {

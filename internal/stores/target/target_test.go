@@ -21,20 +21,14 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/machine/container"
-	"github.com/whitewater-kv/whitewater/internal/machine/netns"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/places/hosts"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
-	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
 // TestMain lets the test's own program be a member: it says who it is, which file it found, and asks its peer when told to.
 func TestMain(m *testing.M) {
-	if code, ran := container.MaybeEnter(); ran {
-		os.Exit(code)
-	}
-	if members.MaybeEnter() || netns.MaybeKeep() || hosts.MaybeServe() {
+	if hosts.MaybeServe() {
 		return
 	}
 	if len(os.Args) < 4 || os.Args[1] != "member" {
