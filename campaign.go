@@ -149,14 +149,6 @@ func (c Config) seedsOf(t *testing.T, s *scenarios.Scenario) *seeds {
 	return search
 }
 
-// fromAnywhere returns a name of a package that doesn't depend on the current folder.
-func fromAnywhere(pkg string) (string, error) {
-	if pkg[0] != '.' {
-		return pkg, nil
-	}
-	return filepath.Abs(pkg)
-}
-
 // reproduceSeed has the command that runs one seed of a test again.
 func reproduceSeed(test string, seed uint64) summary.Reproduce {
 	with := func(seed uint64) string { return fmt.Sprintf("%s=%d %s", seedVariable, seed, reproduce(test).Command) }

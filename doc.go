@@ -24,12 +24,17 @@
 //		})
 //	}
 //
-// To test your own store, describe it in a target file (docs/STORES.md), and replace Driver with Target: "target.yaml" and
-// Build: "./cmd/server". Without Scenario and Change, it gets the default load and random faults. Overtime lets the load go on until enough
+// To test your own store, describe it in a target file (docs/STORES.md), and replace Driver with Target: "../target.yaml" and
+// Build: "../cmd/server". Without Scenario and Change, it gets the default load and random faults. Overtime lets the load go on until enough
 // has happened, so that the test also passes on a slow machine.
 //
-// To test etcd, use the Driver of package cluster/etcd, and set s.Target.Binary to the server. For the built-in etcd, leave that
-// empty, and call MaybeMain of package cluster/etcd/member first in TestMain.
+// Keep the test in a module of its own, such as the one that `whitewater target init --go` writes. In the server's module, Whitewater's
+// dependencies would replace those of the server.
+//
+// To test etcd, use the Driver of package cluster/etcd, and set s.Target.Binary to the server. For the built-in etcd, leave that empty.
+//
+// Some faults need a helper process, for which the program starts itself again. A helper never reaches main or TestMain, and needs no
+// setup. It may run the initializers of packages that don't import Whitewater, so those shouldn't have side effects.
 //
 // # A custom fault
 //
@@ -71,6 +76,8 @@
 //   - Effects tells the checks what the fault does. Declare each effect that could make a correct store look wrong, but no others, because
 //     each one can hide a violation. [history.Effects] explains them.
 //   - Verify looks for evidence that the fault took effect. If it never finds any, the verdict is UNKNOWN.
+//
+// Custom faults and workloads only run in real time. With Config.Simulate, Test rejects them, and also built-in ones that you have changed.
 //
 // # A custom workload
 //

@@ -5,10 +5,8 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
-	"os/exec"
-	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,7 +20,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/internal/runner"
-	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -33,16 +30,17 @@ import (
 type Config struct {
 	// Target is the file that describes the store; "" = target.yaml.
 	Target string
-	// Build is the Go package of the members' program, such as "./cmd/server". It is built, and replaces the first word of the target
-	// file's command. "" = the command is used as it is.
+	// Build is the Go package of the members' program: a directory such as "../cmd/server", or an import path. It is built in its own
+	// module, with that module's dependencies, and replaces the first word of the target file's command. "" = the target file decides.
 	Build string
 	// Env has environment variables of the members, in addition to the target file's.
 	Env map[string]string
 	// Driver launches the store in place of a target file, as memkv.Driver does.
 	Driver cluster.Driver
-	// Scenario is the name of a built-in scenario, or a file; "" = register-chaos, which has random faults. "calm" has none. The file of
-	// a finding, or a directory of such files, is run as a regression test, which decides itself how many seeds it needs, and whether
-	// they are simulated (docs/FINDINGS.md).
+	// Scenario is the name of a built-in scenario, or a file. "" = that of `whitewater run`: register-chaos, which has random faults,
+	// with a storm and the store's lists unless Change changes the load or the faults. "calm" has no faults. The file of a finding, or a
+	// directory of such files, is run as a regression test, which decides itself how many seeds it needs, and whether they are simulated
+	// (docs/FINDINGS.md).
 	Scenario string
 	// Change changes the scenario before it runs; nil = it runs as it is.
 	Change func(*scenarios.Scenario)
@@ -52,22 +50,27 @@ type Config struct {
 	// Dir is the folder that keeps all runs. "" = a temporary one, which is removed if the test passes.
 	Dir string
 	// Simulate is the number of runs in simulated time, each with the next seed; 0 = one run in real time. The target file's simulate names
-	// the Go packages of the server and the client; Build replaces that of the server. docs/SIMULATION.md explains it.
+	// the Go packages of the server and the client; Build replaces that of the server. docs/SIMULATION.md explains it. Custom faults
+	// and workloads can't be simulated.
 	Simulate int
 }
 
 const (
+	defaultTarget = "target.yaml"
 	// short is the length of the load with -short.
 	short = 5 * time.Second
 	// afterwards is kept free before the deadline of -timeout, to heal the cluster, read it, and check the run.
 	afterwards = 30 * time.Second
+	// defaultRunTime is enough for a default run with its storm, which can't be shortened much.
+	defaultRunTime = 2 * time.Minute
 )
 
 // Test launches the store, runs the scenario on it, and fails the test if the store breaks a promise, or if the run proves nothing. The
 // error has the findings and the path of the report; progress is in the test's log. With -short, the load lasts 5 s, or as long as
-// its first fault needs. It always ends early enough for -timeout. The summary has all results.
+// its first fault needs. It always ends early enough for -timeout. go test never reuses its result. The summary has all results.
 func Test(t *testing.T, c Config) *reports.Summary {
 	t.Helper()
+	avoidTestCache()
 	if runner.IsFindingDirectory(c.Scenario) {
 		return c.testDirectory(t)
 	}
@@ -169,11 +172,12 @@ func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, 
 		}
 		harness.DrawSeed(s)
 	}}
+	req.Default = c.isDefaultRun(t, r)
 	if c.Driver.Launch != nil {
 		r.Drivers = []cluster.Driver{c.Driver}
 	} else {
-		req.Changes = []runner.Change{{Path: "target.name", Value: cmp.Or(c.Target, "target.yaml")}}
-		if r.Amend, err = c.amendment(t); err != nil {
+		req.Changes = []runner.Change{{Path: "target.name", Value: cmp.Or(c.Target, defaultTarget)}}
+		if r.Amend, err = c.amendment(t, r); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -181,21 +185,35 @@ func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, 
 	return r, checked, err
 }
 
-// amendment returns a function that gives a store the test's server and variables.
-func (c Config) amendment(t *testing.T) (amend func(*target.Store), err error) {
-	var pkg, program string
-	if c.Build != "" && c.Simulate != 0 {
-		pkg, err = fromAnywhere(c.Build)
-	} else if c.Build != "" {
-		program, err = build(t, c.Build)
+// isDefaultRun reports whether the test gets what the program adds to a run without a scenario: a storm, a crash of all members, and lists.
+func (c Config) isDefaultRun(t *testing.T, r *runner.Runner) bool {
+	if c.Scenario != "" || c.Driver.Launch != nil || testing.Short() || c.changesLoadOrFaults(r) {
+		return false
 	}
-	return func(store *target.Store) {
-		env := map[string]string{}
-		maps.Copy(env, store.Env)
-		maps.Copy(env, c.Env)
-		store.Env, store.Simulate.Server = env, cmp.Or(pkg, store.Simulate.Server)
-		store.Command = append([]string{cmp.Or(program, store.Command[0])}, store.Command[1:]...)
-	}, err
+	if deadline, ok := t.Deadline(); ok && time.Until(deadline) < defaultRunTime {
+		t.Logf("the storm, the crash of all members, and lists are left out, because they need %v before the -timeout", defaultRunTime)
+		return false
+	}
+	return true
+}
+
+// changesLoadOrFaults reports whether Change does more to them than to allow overtime.
+func (c Config) changesLoadOrFaults(r *runner.Runner) bool {
+	original, changed := Config{}.preview(r), c.preview(r)
+	changed.Faults.Overtime = original.Faults.Overtime
+	return !reflect.DeepEqual(changed.Load, original.Load) || !reflect.DeepEqual(changed.Faults, original.Faults)
+}
+
+// preview returns the scenario as Change leaves it. If its file has errors, which are reported later, it returns the default settings.
+func (c Config) preview(r *runner.Runner) *scenarios.Scenario {
+	s, err := r.Load(cmp.Or(c.Scenario, scenarios.DefaultName))
+	if err != nil {
+		return scenarios.Default()
+	}
+	if c.Change != nil {
+		c.Change(s)
+	}
+	return s
 }
 
 // fitTime fits the load into the test's time.
@@ -235,15 +253,6 @@ func (c Config) folder(t *testing.T) (string, error) {
 		os.RemoveAll(dir)
 	})
 	return dir, nil
-}
-
-// build builds a program and returns its path.
-func build(t *testing.T, pkg string) (string, error) {
-	path := filepath.Join(t.TempDir(), "member")
-	if said, err := exec.CommandContext(t.Context(), "go", "build", "-o", path, pkg).CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build %s: %w\n%s", pkg, err, said)
-	}
-	return path, nil
 }
 
 // Source returns the part of Whitewater's source code that simulations compile again, for simulation.Simulator. It is part of the program,

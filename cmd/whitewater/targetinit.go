@@ -27,7 +27,8 @@ func targetInit(a *app) *cobra.Command {
 			"With --go, the example store is written in Go and includes a client program. The client program is optional: the\n" +
 			"built-in HTTP, gRPC, and Redis clients also support member statuses and deterministic simulation. You only need a client\n" +
 			"program for other protocols, or for operations such as watches (docs/CLIENTS.md).\n\n" +
-			"If DIRECTORY already has a go.mod, --go only adds a target file and a client for your own server, in\n" +
+			"--go also writes a Go test, in a module of its own, so that Whitewater never changes your server's dependencies.\n\n" +
+			"If DIRECTORY already has a go.mod, --go only adds a target file, a client, and the test for your own server, in\n" +
 			"DIRECTORY/" + ownFolder + ". It doesn't change the module's existing files.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -50,8 +51,21 @@ func (a *app) initTarget(dir string, inGo bool) error {
 	if err != nil {
 		return err
 	}
-	return a.writeAllNew(dir, files)
+	if !inGo {
+		return a.writeAllNew(dir, files)
+	}
+	if err := addTestModule(files, dir, starterModule); err != nil {
+		return err
+	}
+	if err := a.writeAllNew(dir, files); err != nil {
+		return err
+	}
+	a.explainTest(dir)
+	return nil
 }
+
+// starterModule is the path of a new store's module.
+const starterModule = "mystore"
 
 // The package for client programs, and the place of its copy.
 const programPackage, programCopy = "cluster/clients/program", "client/program"
@@ -63,12 +77,11 @@ func starterFiles(inGo bool) (map[string][]byte, error) {
 	if !inGo {
 		return files, addFiles(files, python.Files, ".", ".")
 	}
-	const module = "mystore"
 	if err := addFiles(files, starter.Files, ".", "."); err != nil {
 		return nil, err
 	}
-	files["go.mod"] = []byte("module " + module + "\n\ngo 1.26\n")
-	files["client/main.go"] = bytes.ReplaceAll(files["client/main.go"], []byte("github.com/whitewater-kv/whitewater/"+programPackage), []byte(module+"/"+programCopy))
+	files["go.mod"] = []byte("module " + starterModule + "\n\ngo 1.26\n")
+	files["client/main.go"] = bytes.ReplaceAll(files["client/main.go"], []byte("github.com/whitewater-kv/whitewater/"+programPackage), []byte(starterModule+"/"+programCopy))
 	return files, addFiles(files, whitewater.Source(), programPackage, programCopy)
 }
 

@@ -20,8 +20,8 @@ import (
 // ownFolder is where the files go in an existing module.
 const ownFolder = "whitewater"
 
-// addToModule writes a target file and a client program into the module in a directory. The client is part of the module, so that it can
-// import the store's packages.
+// addToModule writes a target file, a client program, and a test into the module in a directory. The client is part of the module, so that
+// it can import the store's packages.
 func (a *app) addToModule(dir string) error {
 	module := gomod.Path(dir)
 	if module == "" {
@@ -41,12 +41,16 @@ func (a *app) addToModule(dir string) error {
 		files[file] = append([]byte("//go:build go1.26\n\n"), text...)
 	}
 	files["target.yaml"] = fmt.Appendf(nil, moduleTarget, name, server)
+	if err := addTestModule(files, dir, path.Join(module, ownFolder)); err != nil {
+		return err
+	}
 	if err := a.writeAllNew(filepath.Join(dir, ownFolder), files); err != nil {
 		return err
 	}
 	target := filepath.Join(dir, ownFolder, "target.yaml")
 	fmt.Fprintf(a.err, "Check simulate.server and edit command in %s, make client/main.go read and write your store's keys, and then run:\n", target)
 	fmt.Fprintf(a.err, "  %s run --target %s --nemesis none --duration 5s\n", followup.Invocation(), escape.Shell(target))
+	a.explainTest(filepath.Join(dir, ownFolder))
 	return nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"go/build"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+	"github.com/whitewater-kv/whitewater/internal/source/gomod"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
@@ -80,11 +80,9 @@ func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, 
 	if built.paths[path] {
 		return path, nil
 	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-tags="+strings.Join(tags, ","), "-o", path, "--", pkg)
-	cmd.Dir = dir
-	if info, err := os.Stat(filepath.Join(dir, pkg)); build.IsLocalImport(pkg) && err == nil && info.IsDir() { // it may be a module of its own
-		cmd.Dir, cmd.Args[len(cmd.Args)-1] = filepath.Join(dir, pkg), "."
-	}
+	home, name := gomod.Home(dir, pkg)
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-tags="+strings.Join(tags, ","), "-o", path, "--", name)
+	cmd.Dir = home
 	if said, err := cmd.CombinedOutput(); err != nil {
 		lines := strings.FieldsFunc(string(said), func(r rune) bool { return r == '\n' })
 		return "", &cluster.EnvironmentError{Doing: "build " + pkg, Err: cmp.Or(ctx.Err(), err), Tail: lines[max(0, len(lines)-10):]}

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -161,7 +162,7 @@ func checkPlan(s *scenarios.Scenario) error {
 func (r *Runner) checkMode(s *scenarios.Scenario, store *target.Store) error {
 	switch {
 	case r.Simulated:
-		return WithCode(context.Background(), checkSimulation(s, store))
+		return WithCode(context.Background(), cmp.Or(simulation.CheckBuiltIn(s), checkSimulation(s, store)))
 	case store != nil && s.Target.Binary != "":
 		return failure.Usagef("target.binary: with a target file, it chooses the version that --simulate builds; "+
 			"in real time, %s says how members are started", s.Target.Name)

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/source/gomod"
 	"github.com/whitewater-kv/whitewater/internal/stores/antithesis"
 )
 
@@ -30,10 +31,8 @@ type recipe struct {
 
 // recipe returns how a package is built as its module has it. A package that is given by its directory may be in a module of its own.
 func (from source) recipe() recipe {
-	r := recipe{folder: from.folder, pkg: from.pkg, tags: from.tags, server: from.server, counted: from.counted}
-	if dir := filepath.Join(r.folder, r.pkg); build.IsLocalImport(r.pkg) && isDir(dir) {
-		r.folder, r.pkg = dir, "."
-	}
+	r := recipe{tags: from.tags, server: from.server, counted: from.counted}
+	r.folder, r.pkg = gomod.Home(from.folder, from.pkg)
 	return r
 }
 

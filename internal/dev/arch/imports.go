@@ -43,7 +43,7 @@ var layers = []layer{
 		{dir: "internal/plans", imports: "history cluster workloads nemesis reports scenarios internal/fit internal/program internal/search/storm internal/seed " +
 			"internal/stores/traits internal/text"},
 		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
-			"internal/program internal/text"},
+			"internal/program internal/source/gomod internal/text"},
 		{dir: "scenarios", imports: "history cluster internal/program internal/stores internal/text"},
 		{dir: "internal/reporting", extends: "reports"},
 		{dir: "reports", imports: "history checker internal/capability internal/findings internal/machine/delay internal/machine/sleep " +

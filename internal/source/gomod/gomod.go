@@ -1,4 +1,4 @@
-// Package gomod knows how Go writes the paths of modules.
+// Package gomod knows where Go modules and their packages are.
 package gomod
 
 import (

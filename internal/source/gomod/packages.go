@@ -1,0 +1,102 @@
+package gomod
+
+import (
+	"context"
+	"encoding/json"
+	"go/build"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+)
+
+// Home returns the directory in which the go command must build a package, and the package's name there. A package that is given by its
+// path, which may be relative to dir, is built where it is, because it may belong to another module than dir.
+func Home(dir, pkg string) (home, name string) {
+	path := pkg
+	if build.IsLocalImport(pkg) {
+		path = filepath.Join(dir, pkg)
+	} else if !filepath.IsAbs(pkg) {
+		return dir, pkg
+	}
+	switch info, err := os.Stat(path); {
+	case err != nil:
+		return dir, pkg
+	case info.IsDir():
+		return path, "."
+	}
+	return filepath.Dir(path), "./" + filepath.Base(path)
+}
+
+// Locate returns the absolute path of a package that is named from the directory dir, so that it can be built in its own module. It
+// returns "" if the package doesn't exist, or can only be built as a dependency. An import path is first looked up in the modules that
+// contain dir, and then in the requirements of the innermost one.
+func Locate(ctx context.Context, dir, pkg string) string {
+	switch {
+	case filepath.IsAbs(pkg):
+		return pkg
+	case build.IsLocalImport(pkg):
+		return filepath.Join(dir, pkg)
+	case strings.HasSuffix(pkg, ".go") && exists(filepath.Join(dir, pkg)):
+		return filepath.Join(dir, pkg)
+	}
+	if path := inEnclosingModule(dir, pkg); path != "" {
+		return path
+	}
+	return inRequiredModule(ctx, dir, pkg)
+}
+
+func inEnclosingModule(dir, importPath string) string {
+	for ; ; dir = filepath.Dir(dir) {
+		rest, inside := strings.CutPrefix(importPath+"/", Path(dir)+"/")
+		if path := filepath.Join(dir, rest); inside && exists(path) {
+			return path
+		}
+		if dir == filepath.Dir(dir) {
+			return ""
+		}
+	}
+}
+
+func inRequiredModule(ctx context.Context, dir, importPath string) string {
+	list := exec.CommandContext(ctx, "go", "list", "-find", "-json=Dir,Module", "--", importPath)
+	list.Dir = dir
+	var listed struct {
+		Dir    string
+		Module struct{ Dir string } // "" for a vendored one
+	}
+	out, err := list.Output()
+	if err != nil || json.Unmarshal(out, &listed) != nil || listed.Module.Dir == "" || !standsAlone(listed.Module.Dir) {
+		return ""
+	}
+	return listed.Dir
+}
+
+// standsAlone reports whether the module in a directory has all that a build needs. A downloaded one may lack its go.sum, or the other
+// directories of its repository.
+func standsAlone(dir string) bool {
+	text, err := os.ReadFile(filepath.Join(dir, "go.mod"))
+	if err != nil {
+		return false
+	}
+	file, err := modfile.Parse("go.mod", text, nil)
+	if err != nil {
+		return false
+	}
+	isMissing := func(r *modfile.Replace) bool {
+		return build.IsLocalImport(r.New.Path) && !exists(filepath.Join(dir, r.New.Path, "go.mod"))
+	}
+	isDownloaded := func(r *modfile.Require) bool {
+		return !slices.ContainsFunc(file.Replace, func(by *modfile.Replace) bool { return by.Old.Path == r.Mod.Path && by.New.Version == "" })
+	}
+	lacksSums := slices.ContainsFunc(file.Require, isDownloaded) && !exists(filepath.Join(dir, "go.sum"))
+	return !lacksSums && !slices.ContainsFunc(file.Replace, isMissing)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}

@@ -1,0 +1,9 @@
+package nemesis
+
+import "slices"
+
+// builtIn is All as it is before a program changes it.
+var builtIn = slices.Clone(All)
+
+// BuiltIn returns Whitewater's own faults, without a program's additions and changes to All.
+func BuiltIn() []Fault { return slices.Clone(builtIn) }

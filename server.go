@@ -1,0 +1,74 @@
+package whitewater
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/source/gomod"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
+)
+
+// amendment returns a function that gives a store the test's server and variables.
+func (c Config) amendment(t *testing.T, r *runner.Runner) (amend func(*target.Store), err error) {
+	var pkg, program string
+	switch {
+	case c.Build == "":
+	case c.Simulate != 0:
+		pkg, err = c.simulatedPackage(t, r)
+	default:
+		program, err = build(t, c.Build)
+	}
+	return func(store *target.Store) {
+		env := map[string]string{}
+		maps.Copy(env, store.Env)
+		maps.Copy(env, c.Env)
+		store.Env, store.Simulate.Server = env, cmp.Or(pkg, store.Simulate.Server)
+		store.Command = append([]string{cmp.Or(program, store.Command[0])}, store.Command[1:]...)
+	}, err
+}
+
+// simulatedPackage returns the package that a simulation builds. If the test chooses a version, an import path stays as it is, because
+// that version replaces a requirement of the target file's module.
+func (c Config) simulatedPackage(t *testing.T, r *runner.Runner) (string, error) {
+	store, err := r.ReadStore(cmp.Or(c.Target, defaultTarget))
+	choosesVersion := err == nil && store.Simulate.Version != "" || c.preview(r).Target.Binary != ""
+	if choosesVersion && c.Build[0] != '.' {
+		return c.Build, nil
+	}
+	return locate(t, c.Build)
+}
+
+// build builds a program in its own module, and returns its path.
+func build(t *testing.T, pkg string) (string, error) {
+	located, err := locate(t, pkg)
+	if err != nil {
+		return "", err
+	}
+	program := filepath.Join(t.TempDir(), "member")
+	home, name := gomod.Home(".", located)
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-o", program, "--", name)
+	cmd.Dir = home
+	if said, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("go build %s: %w\n%s", pkg, err, said)
+	}
+	return program, nil
+}
+
+// locate returns the absolute path of a package, or else its import path.
+func locate(t *testing.T, pkg string) (string, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return "", err
+	}
+	if path := gomod.Locate(t.Context(), dir, pkg); path != "" {
+		return path, nil
+	}
+	t.Logf("%s isn't in a module that can be built by itself, so it gets the dependencies of the test's module", pkg)
+	return pkg, nil
+}
