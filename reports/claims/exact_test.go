@@ -31,7 +31,7 @@ func TestLostWritesAreOnlyExactIfNoneCanBeHidden(t *testing.T) {
 		"revisions":                  {[]checker.Result{withoutReads, revisions}, claims.Met},
 		"each key written once":      {[]checker.Result{writtenOnce}, claims.Met},
 	} {
-		got := claims.Judge(claim, claims.Facts{Recording: &latency.Recording{}, Checks: test.checks}, nil)
+		got := claims.Judge(claim, claims.Facts{Recording: &latency.Recording{}, Checks: test.checks})
 		if got.Verdict != test.want || got.AtLeast != (test.want == claims.Inconclusive) {
 			t.Errorf("%s: the claim is %s (lower bound: %t), want %s", name, got.Verdict, got.AtLeast, test.want)
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -122,8 +121,8 @@ type Facts struct {
 	histograms map[[2]string]*latency.Histogram // by operation and phase; nil = they aren't cached
 }
 
-// Judge judges a claim. The same facts give the same verdict; the stream of randomness is not read.
-func Judge(c Claim, f Facts, _ *rand.Rand) Judged {
+// Judge judges a claim. The same facts give the same verdict.
+func Judge(c Claim, f Facts) Judged {
 	j := Judged{Claim: c, Value: math.NaN(), Lo: math.NaN(), Hi: math.NaN(), Confidence: Confidence, part: 1}
 	whole := f
 	f = c.narrow(f)

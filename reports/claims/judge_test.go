@@ -23,7 +23,7 @@ func judge(t *testing.T, expr string, f claims.Facts) claims.Judged {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return claims.Judge(c, f, rand.New(rand.NewPCG(1, 2)))
+	return claims.Judge(c, f)
 }
 
 // The three values of each metric, on a run of a minute with a kill at 20 s, and on one of half a minute without.

@@ -176,5 +176,5 @@ func bucketOf(counts []int64, q float64) (value, lo, hi float64) {
 
 // Measure returns the value of a metric of the members over the whole load, in nanoseconds or bytes; NaN if it wasn't measured.
 func (m Metric) Measure(f Facts) float64 {
-	return Judge(Claim{Metric: m, Unit: m.Unit, Phase: latency.All, Sign: ">="}, f, nil).Value
+	return Judge(Claim{Metric: m, Unit: m.Unit, Phase: latency.All, Sign: ">="}, f).Value
 }

@@ -43,7 +43,7 @@ func (j *Judged) ratio(f Facts) {
 	own.Unit, own.Base, own.Sign, own.Limit = own.Metric.Unit, "", ">=", 0 // any interval meets it
 	other := own
 	other.Phase, other.From, other.To = j.Base, 0, 0
-	a, b := Judge(own, f, nil), Judge(other, f, nil)
+	a, b := Judge(own, f), Judge(other, f)
 	j.N, j.sides = a.N, []Judged{a, b}
 	if b.Value > 0 {
 		j.Value, j.AtLeast = a.Value/b.Value, a.AtLeast && !b.AtLeast
@@ -70,7 +70,7 @@ func (j *Judged) ratio(f Facts) {
 		// Only the other phase is uncertain, so the claim is in effect a limit for that.
 		other.Limit = a.Value / j.Limit
 		other.Sign = "<" // which the planned rate never decides
-		b = Judge(other, f, nil)
+		b = Judge(other, f)
 		j.Lo, j.Hi = a.Lo/b.Hi, a.Hi/b.Lo
 	}
 	j.Why = fmt.Sprintf("%s against %s", a.ShowValue(), b.ShowValue())

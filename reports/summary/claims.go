@@ -63,14 +63,14 @@ func (s *Summary) judgeClaims(t *Tally, opts Options) {
 	s.Claims = slices.Grow(s.Claims, len(t.claims))[:len(t.claims)]
 	for i, c := range t.claims {
 		if c.Unit != claims.Truth {
-			s.Claims[i] = claims.Judge(c, facts, nil)
+			s.Claims[i] = claims.Judge(c, facts)
 		}
 	}
 	s.acceptClaimedOutage()
 	facts.Checks = s.Checks
 	for i, c := range t.claims { // that outage may have decided a check, so claims about checks come last
 		if c.Unit == claims.Truth {
-			s.Claims[i] = claims.Judge(c, facts, nil)
+			s.Claims[i] = claims.Judge(c, facts)
 		}
 	}
 	s.delayed = s.delayedShares(facts, t.claims)

@@ -84,7 +84,7 @@ func (w *claimWatch) missed(until time.Duration) *claims.Judged {
 			continue
 		}
 		facts.Running = c.To == 0 || c.Unit == claims.Rate // only the final judgment knows the planned rate
-		if j := claims.Judge(c, facts, nil); j.Verdict == claims.Missed {
+		if j := claims.Judge(c, facts); j.Verdict == claims.Missed {
 			return &j
 		}
 	}
