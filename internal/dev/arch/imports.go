@@ -66,7 +66,8 @@ var layers = []layer{
 		{dir: "examples", imports: "history cluster"},
 		{dir: "internal/stores/drivers", imports: "cluster internal/places/sites"},
 		{dir: "internal/places", imports: "history cluster internal/capability internal/machine internal/text"},
-		{dir: "internal/simulation/simulated", imports: "history cluster internal/machine internal/seed internal/simulation/inventory internal/simulation/overlay"},
+		{dir: "internal/simulation/simulated", imports: "history cluster internal/machine internal/seed internal/simulation/inventory " +
+			"internal/simulation/overlay internal/simulation/tracer"},
 		{dir: "cluster", imports: "history internal/capability internal/machine internal/program internal/records internal/seed internal/stores internal/text"},
 		{dir: "internal/stores/compose", imports: "history cluster internal/machine internal/stores/secrets internal/text/plaintext"},
 		{dir: "internal/stores", imports: "history cluster internal/capability internal/machine internal/program internal/records internal/text"},

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/refusals"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/simulation/tracer"
 )
 
 // succeeded is the status of a process that ended with exit code 0.
@@ -220,7 +221,7 @@ func (p *Process) serveProcess(f wire.Frame, data []byte) {
 		p.conductor.refused = cmp.Or(p.conductor.refused, &Unsimulated{Process: p.name, Call: string(data)})
 	case wire.Refused:
 		p.conductor.refusals.Note(int(p.shownPID), string(data), time.Now())
-	case wire.ServerEnded:
+	case tracer.ServerEnded:
 		p.serverEnded(syscall.WaitStatus(f.A), data)
 	case wire.Inventory:
 		if f.ID == p.listing {

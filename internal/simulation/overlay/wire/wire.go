@@ -125,8 +125,6 @@ const (
 	Inventory
 	Signal  // A: a signal that the conductor has just sent to the process, for a guest that has to pass it on
 	Refused // the data names a call that has failed because it isn't simulated; it gets no answer
-	// ServerEnded says that a listening process behind the command has ended; A: its wait status. The data has two bytes for each of its ports.
-	ServerEnded
 )
 
 // What an item of an Inventory is, and how it ends.

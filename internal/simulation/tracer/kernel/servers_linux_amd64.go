@@ -10,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/machine/signals"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
+	"github.com/whitewater-kv/whitewater/internal/simulation/tracer"
 )
 
 // A server may run behind a script that hides how it ends. The tracer tells the conductor, by the rules of procs.serverWatch.
@@ -63,7 +64,7 @@ func (k *kernel) reportServer(status unix.WaitStatus, ports []int) {
 	for _, port := range ports {
 		data = binary.BigEndian.AppendUint16(data, uint16(port))
 	}
-	k.conductor.send(wire.Frame{Kind: wire.ServerEnded, A: int64(status)}, data)
+	k.conductor.send(wire.Frame{Kind: tracer.ServerEnded, A: int64(status)}, data)
 }
 
 // listeningPorts returns the ports of the process's TCP listeners, in any order.
