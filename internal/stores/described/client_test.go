@@ -28,7 +28,7 @@ const (
 	redis     = "api: redis\ncas: CAS {key} {expected} {value}\n"
 )
 
-func open(t *testing.T, description string, server net.Listener) cluster.Client {
+func open(t testing.TB, description string, server net.Listener) cluster.Client {
 	store, err := scenarios.ParseTarget("kv.yaml", []byte(head+description), scenarios.Names{})
 	if err != nil {
 		t.Fatal(err)

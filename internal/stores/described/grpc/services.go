@@ -28,9 +28,9 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program/rpc"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // services has the methods of a store by their names: "kv.Store/Get".
@@ -137,11 +137,15 @@ func (s *services) compile(path string) error {
 }
 
 func openText(path string) (io.ReadCloser, error) {
-	text, err := os.ReadFile(path)
-	if err == nil {
-		text, err = history.PlainText(text)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
 	}
-	return io.NopCloser(bytes.NewReader(text)), err
+	text := plaintext.Decode(data)
+	if err := plaintext.Check(text); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return io.NopCloser(bytes.NewReader(text)), nil
 }
 
 func parse(name string, source io.Reader) (*descriptorpb.FileDescriptorProto, error) {
