@@ -182,6 +182,7 @@ var doors = map[string][]string{
 	"github.com/nats-io":                {"examples/stores/nats"},
 	"github.com/rogpeppe/go-internal":   {"internal/source/change"},
 	"golang.org/x/text":                 {"internal/text/plaintext"},
+	"github.com/dustin/go-humanize":     {"internal/text/units"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // ShowDuration writes a duration with two or three significant digits and a space before the unit: "4.6 ms".
@@ -49,14 +51,4 @@ func ShowShare(share float64) string {
 }
 
 // Thousands writes a count with commas.
-func Thousands(n int64) string {
-	s := strconv.FormatInt(n, 10)
-	sign := ""
-	if n < 0 {
-		sign, s = "-", s[1:]
-	}
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return sign + s
-}
+func Thousands(n int64) string { return humanize.Comma(n) }
