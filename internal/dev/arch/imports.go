@@ -183,6 +183,7 @@ var doors = map[string][]string{
 	"github.com/rogpeppe/go-internal":   {"internal/source/change"},
 	"golang.org/x/text":                 {"internal/text/plaintext"},
 	"github.com/dustin/go-humanize":     {"internal/text/units"},
+	"github.com/cyphar":                 {"internal/machine/container"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 

@@ -11,6 +11,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	securejoin "github.com/cyphar/filepath-securejoin"
 )
 
 // The names by which a layer removes files of the layers below it, as the OCI image specification defines them.
@@ -126,23 +128,10 @@ func (x *extraction) removeOlder(dir string) error {
 
 // Resolve returns the absolute path to which a path leads in the image in a directory. Its last parts needn't exist.
 func Resolve(image, name string) (string, error) {
-	const maxLinks = 40 // as in Linux
-	resolved, rest, links := "/", name, 0
-	for rest != "" {
-		var part string
-		part, rest, _ = strings.Cut(rest, "/")
-		next := path.Join(resolved, part)
-		target, err := os.Readlink(filepath.Join(image, next))
-		if err != nil {
-			resolved = next
-			continue
-		}
-		if links++; links > maxLinks {
-			return "", fmt.Errorf("%s leads through too many symbolic links", name)
-		}
-		if rest = target + "/" + rest; path.IsAbs(target) {
-			resolved = "/"
-		}
+	onHost, err := securejoin.SecureJoin(filepath.Clean(image), name) // it rejects a root with ".."
+	if err != nil {
+		return "", err
 	}
-	return resolved, nil
+	relative, err := filepath.Rel(image, onHost)
+	return path.Join("/", filepath.ToSlash(relative)), err
 }
