@@ -184,6 +184,7 @@ var doors = map[string][]string{
 	"golang.org/x/text":                 {"internal/text/plaintext"},
 	"github.com/dustin/go-humanize":     {"internal/text/units"},
 	"github.com/cyphar":                 {"internal/machine/container"},
+	"github.com/yuin/goldmark":          {"internal/reporting/serve"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 
