@@ -3,10 +3,10 @@ package summary
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 )
 
 // TableLine is a line of a table as text. Bad marks the rows that the counterexample is about.
@@ -15,7 +15,7 @@ type TableLine struct {
 	Bad  bool
 }
 
-// AlignTable writes a table's head and rows under each other, in at most so many characters (0: as wide as it likes, a
+// AlignTable writes a table's head and rows under each other, in at most so many columns (0: as wide as it likes, a
 // cell at most 100). A column that nothing fills is left out; what has to give way is the widest column.
 func AlignTable(t checker.Table, width int) []TableLine {
 	const cell, between, least = 100, 2, 10
@@ -29,7 +29,7 @@ func AlignTable(t checker.Table, width int) []TableLine {
 		filled := false
 		for n, row := range rows {
 			if i < len(row) {
-				wide[i] = min(cell, max(wide[i], utf8.RuneCountInString(row[i])))
+				wide[i] = min(cell, max(wide[i], layout.Width(escape.Terminal(row[i]))))
 				filled = filled || n > 0 && row[i] != ""
 			}
 		}
@@ -51,12 +51,16 @@ func AlignTable(t checker.Table, width int) []TableLine {
 			if wide[i] == 0 {
 				continue
 			}
-			clipped := Clip(row[i], wide[i])
-			text.WriteString(clipped + strings.Repeat(" ", wide[i]-utf8.RuneCountInString(clipped)+between))
+			text.WriteString(Cell(row[i], wide[i]) + strings.Repeat(" ", between))
 		}
 		lines = append(lines, TableLine{strings.TrimRight(text.String(), " "), n > 0 && t.Rows[n-1].Bad})
 	}
 	return lines
+}
+
+// Cell clips or pads a text to exactly width columns.
+func Cell(text string, width int) string {
+	return layout.Pad(layout.Truncate(Clip(text, width), width, "…"), width)
 }
 
 func lineWidth(wide []int, between int) int {

@@ -185,6 +185,7 @@ var doors = map[string][]string{
 	"github.com/dustin/go-humanize":     {"internal/text/units"},
 	"github.com/cyphar":                 {"internal/machine/container"},
 	"github.com/yuin/goldmark":          {"internal/reporting/serve"},
+	"github.com/charmbracelet/x/ansi":   {"internal/text/layout"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -72,7 +73,7 @@ func (b *block) operations(c summary.Counterexample) {
 			fmt.Sprintf("client %d", op.Process), escape.Terminal(asked), escape.Terminal(told), escape.Terminal(place(op)),
 		}
 		for i := range row {
-			wide[i] = max(wide[i], len([]rune(row[i])))
+			wide[i] = max(wide[i], layout.Width(row[i]))
 		}
 		rows = append(rows, row)
 	}
@@ -88,8 +89,8 @@ func (b *block) operations(c summary.Counterexample) {
 			b.line("  %s  %s", pad("", wide[0]), b.style.paint(strings.TrimSpace(row[1]+"  "+row[2]+"  "+row[5]), dim))
 			continue
 		}
-		b.line("  %s  %s  %s  %s  → %s %s  %s", pad(row[0], wide[0]), pad(row[1], wide[1]), pad(row[2], wide[2]), pad(summary.Clip(row[3], wide[3]), wide[3]),
-			pad(summary.Clip(row[4], wide[4]), wide[4]), mark, b.style.paint(row[5], dim))
+		b.line("  %s  %s  %s  %s  → %s %s  %s", pad(row[0], wide[0]), pad(row[1], wide[1]), pad(row[2], wide[2]),
+			summary.Cell(row[3], wide[3]), summary.Cell(row[4], wide[4]), mark, b.style.paint(row[5], dim))
 	}
 	if more := len(c.Ops) - len(rows); more > 0 {
 		b.line("  … and %d more %s", more, b.elsewhere())

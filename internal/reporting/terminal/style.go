@@ -4,7 +4,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"unicode/utf8"
 
 	"golang.org/x/term"
 
@@ -62,10 +61,8 @@ func (s Style) paint(text string, codes ...string) string {
 	return "\x1b[" + strings.Join(codes, ";") + "m" + text + "\x1b[0m"
 }
 
-// pad fills a text up to a width in characters.
-func pad(text string, width int) string {
-	return text + strings.Repeat(" ", max(0, width-utf8.RuneCountInString(text)))
-}
+// pad fills a text up to a width in columns.
+func pad(text string, width int) string { return layout.Pad(text, width) }
 
 // wrap breaks a line at spaces where it is wider than the style, and sets what follows in by so many columns. Colours
 // take no room. A word that is too wide alone stays whole.

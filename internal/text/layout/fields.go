@@ -3,7 +3,6 @@ package layout
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
 )
 
 // Verbatim is the label of a row that is a line of code. It isn't shown, and a line that is too long is cut off.
@@ -14,19 +13,19 @@ const Verbatim = " "
 func Fields(rows [][]string, indent string, width int, whole ...string) string {
 	labels := 0
 	for _, row := range rows {
-		labels = max(labels, utf8.RuneCountInString(row[0]))
+		labels = max(labels, Width(row[0]))
 	}
 	const narrowest = 20
 	room := max(narrowest, width-len(indent)-labels-2)
 	var cells [][]string
 	for _, row := range rows {
 		label, lines := row[0], []string{row[1]}
-		switch letters := []rune(row[1]); {
+		switch {
 		case width == 0 || slices.Contains(whole, label):
 		case label != Verbatim:
 			lines = wrapped(row[1], room)
-		case len(letters) > room:
-			lines[0] = string(letters[:room-1]) + "…"
+		default:
+			lines[0] = Truncate(row[1], room, "…")
 		}
 		for _, line := range lines {
 			cells, label = append(cells, []string{indent + label, line}), ""
@@ -39,7 +38,7 @@ func wrapped(text string, room int) (lines []string) {
 	for paragraph := range strings.SplitSeq(text, "\n") {
 		line := ""
 		for word := range strings.SplitAfterSeq(paragraph, " ") {
-			if line != "" && utf8.RuneCountInString(line+strings.TrimSuffix(word, " ")) > room {
+			if line != "" && Width(line+strings.TrimSuffix(word, " ")) > room {
 				lines, line = append(lines, line), ""
 			}
 			line += word
@@ -47,22 +46,6 @@ func wrapped(text string, room int) (lines []string) {
 		lines = append(lines, line)
 	}
 	return lines
-}
-
-// Width counts the characters of a text without its colours.
-func Width(text string) (n int) {
-	escape := false
-	for _, r := range text {
-		switch {
-		case r == '\x1b':
-			escape = true
-		case escape:
-			escape = r != 'm'
-		default:
-			n++
-		}
-	}
-	return n
 }
 
 // IsWider reports whether any line of a text is longer than width.

@@ -15,3 +15,10 @@ func TestFields(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestWideCharacters(t *testing.T) {
+	got := Fields([][]string{{"键值", "a"}, {"cafe\u0301", "b"}, {Verbatim, "一二三四五六七八九十百"}}, "", 26)
+	if want := "键值  a\ncafe\u0301  b\n      一二三四五六七八九…\n"; got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}

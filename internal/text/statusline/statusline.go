@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 )
 
 // Line is such a line. Begin must be called first.
@@ -55,14 +56,14 @@ func (l *Line) Update(progress string, news []string, document any) {
 	for _, line := range news {
 		fmt.Fprintf(l.To, "%8v  %s\n", elapsed, escape.Terminal(line))
 	}
-	text := []rune(fmt.Sprintf("%8v  %s", elapsed, escape.Terminal(progress)))
+	text := fmt.Sprintf("%8v  %s", elapsed, escape.Terminal(progress))
 	switch {
 	case l.Mode == "tty" && l.Width > 1: // a line that wraps can't be erased
-		fmt.Fprint(l.To, string(text[:min(len(text), l.Width-1)]))
+		fmt.Fprint(l.To, layout.Truncate(text, l.Width-1, ""))
 	case l.Mode == "tty":
-		fmt.Fprint(l.To, string(text))
+		fmt.Fprint(l.To, text)
 	case time.Since(l.shown) >= logEvery:
-		fmt.Fprintln(l.To, string(text))
+		fmt.Fprintln(l.To, text)
 		l.shown = time.Now()
 	}
 }

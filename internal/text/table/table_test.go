@@ -49,6 +49,15 @@ a name that is ·[2Jmuch too long
 	}
 }
 
+func TestWideCharactersLineUp(t *testing.T) {
+	table := Table{Columns: slices.Concat(Keys("key"), Numbers("n"))}
+	table.Add("配置项", "1")
+	table.Add("config", "2")
+	if got, want := table.Text(80), "\nkey     n\n配置项  1\nconfig  2\n"; got != want {
+		t.Errorf("got%swant%s", got, want)
+	}
+}
+
 func TestMarkdown(t *testing.T) {
 	if got := example().Markdown(1000); !strings.Contains(got, "|---|---|--:|--:|--:|\n") || !strings.Contains(got, `| 1/s | \| | 2 ms |`) {
 		t.Error(got)

@@ -3,7 +3,6 @@ package table
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
@@ -46,7 +45,7 @@ func (t Table) Parts(width int, all bool) (parts [][]string) {
 		return t.Select(func(i int) bool { return i != extra }).Parts(width, all)
 	}
 	for i := 0; i < keys && used(0, needed)-len(gutter) > width; i++ {
-		widths[i] = min(widths[i], max(widestKey, utf8.RuneCountInString(t.Columns[i].Name)))
+		widths[i] = min(widths[i], max(widestKey, layout.Width(t.Columns[i].Name)))
 	}
 	for from, to := keys, 0; to == 0 || from < needed || all && from < len(widths); from = to {
 		to = min(from+1, len(widths))
@@ -82,9 +81,9 @@ func (t Table) lastExtraBefore(end int) int {
 func (t Table) widths() []int {
 	widths := make([]int, len(t.Columns))
 	for i, column := range t.Columns {
-		widths[i] = utf8.RuneCountInString(column.Name)
+		widths[i] = layout.Width(escape.Terminal(column.Name))
 		for _, row := range t.Rows {
-			widths[i] = max(widths[i], utf8.RuneCountInString(row[i].Text))
+			widths[i] = max(widths[i], layout.Width(escape.Terminal(row[i].Text)))
 		}
 	}
 	return widths
@@ -104,10 +103,10 @@ func (t Table) lines(widths []int, keys int) (lines []string) {
 			if shared {
 				text = ""
 			}
-			switch spare := widths[i] - utf8.RuneCountInString(text); {
+			switch spare := widths[i] - layout.Width(text); {
 			case spare < 0:
 				lines = append(lines, line+text)
-				line = strings.Repeat(" ", utf8.RuneCountInString(line)+widths[i]) + gutter
+				line = strings.Repeat(" ", layout.Width(line)+widths[i]) + gutter
 			case t.Columns[i].Text:
 				line += text + strings.Repeat(" ", spare) + gutter
 			default:
