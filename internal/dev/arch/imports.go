@@ -186,6 +186,7 @@ var doors = map[string][]string{
 	"github.com/cyphar":                 {"internal/machine/container"},
 	"github.com/yuin/goldmark":          {"internal/reporting/serve"},
 	"github.com/charmbracelet/x/ansi":   {"internal/text/layout"},
+	"github.com/prometheus/procfs":      {"internal/machine/procs"},
 	"github.com/santhosh-tekuri":        {}, // tests only
 }
 

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"syscall"
 
+	promfs "github.com/prometheus/procfs"
+
 	"github.com/whitewater-kv/whitewater/internal/machine/procfs"
 )
 
@@ -102,21 +104,21 @@ func (c *control) waits() (times uint64, err error) {
 
 // processorGroups returns the folder of the process's control group for processor time, and those above it.
 func processorGroups(pid int) (folders []string, err error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
+	process, err := promfs.NewProc(pid)
+	if err != nil {
+		return nil, err
+	}
+	groups, err := process.Cgroups()
 	if err != nil {
 		return nil, err
 	}
 	root, within := groupRoot, ""
-	for line := range strings.Lines(string(text)) {
-		fields := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(fields) != 3 {
-			continue
+	for _, group := range groups {
+		if slices.Contains(group.Controllers, "cpu") { // version 1
+			root, within = filepath.Join(groupRoot, "cpu"), group.Path
 		}
-		if slices.Contains(strings.Split(fields[1], ","), "cpu") { // version 1
-			root, within = filepath.Join(groupRoot, "cpu"), fields[2]
-		}
-		if fields[0] == "0" && root == groupRoot {
-			within = fields[2]
+		if group.HierarchyID == 0 && root == groupRoot {
+			within = group.Path
 		}
 	}
 	for at := filepath.Join(root, within); strings.HasPrefix(at, root); at = filepath.Dir(at) {

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"os"
 	"strconv"
-	"strings"
 	"syscall"
 
+	promfs "github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/whitewater-kv/whitewater/cluster/levers"
@@ -127,13 +127,12 @@ func readLimit(pid int, resource levers.Resource) (has uint64, limit unix.Rlimit
 		has, err = firstFree(pid)
 		return has, limit, err
 	}
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", pid))
+	process, err := promfs.NewProc(pid)
 	if err != nil {
 		return 0, limit, err
 	}
-	pages, _, _ := strings.Cut(string(text), " ")
-	has, err = strconv.ParseUint(pages, 10, 64)
-	return has * uint64(os.Getpagesize()), limit, err
+	status, err := process.NewStatus()
+	return status.VmSize, limit, err
 }
 
 // firstFree returns the number that the next open file gets. It must be below the limit.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	promfs "github.com/prometheus/procfs"
+
 	"github.com/whitewater-kv/whitewater/cluster/levers"
 )
 
@@ -18,16 +20,20 @@ func (p *Process) Totals() (t levers.Totals) {
 		if err != nil {
 			continue // it has ended
 		}
-		status, _ := os.ReadFile(folder + "/status") // what can't be read counts as 0
-		traffic, _ := os.ReadFile(folder + "/io")
-		peak := "VmHWM:"
+		process, err := promfs.NewProc(pid)
+		if err != nil {
+			continue
+		}
+		status, _ := process.NewStatus() // what can't be read counts as 0
+		traffic, _ := process.IO()
+		peak := status.VmHWM
 		if os.WriteFile(folder+"/clear_refs", []byte("5"), 0) != nil { // which resets the peak
-			peak = "VmRSS:"
+			peak = status.VmRSS
 		}
 		t.CPU += ticks(fields[11:15])
-		t.Memory += numberAfter(status, peak) << 10
-		t.Heap += numberAfter(status, "RssAnon:") << 10
-		t.Written += numberAfter(traffic, "write_bytes:")
+		t.Memory += int64(peak)
+		t.Heap += int64(status.RssAnon)
+		t.Written += int64(traffic.WriteBytes)
 	}
 	return t
 }
@@ -36,6 +42,6 @@ func (p *Process) Totals() (t levers.Totals) {
 func numberAfter(text []byte, name string) (n int64) {
 	_, rest, _ := strings.Cut(string(text), "\n"+name)
 	line, _, _ := strings.Cut(rest, "\n")
-	n, _ = strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(line, "kB")), 10, 64)
+	n, _ = strconv.ParseInt(strings.TrimSpace(line), 10, 64)
 	return n
 }

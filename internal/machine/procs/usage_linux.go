@@ -4,11 +4,10 @@ package procs
 
 import (
 	"fmt"
-	"os"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
+
+	promfs "github.com/prometheus/procfs"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procfs"
 )
@@ -37,27 +36,31 @@ func ReadUsage() (Usage, bool) {
 }
 
 // ReadProcessors is the part of ReadUsage that isn't about processes. It returns zeros if the system doesn't provide that.
-func ReadProcessors() Usage {
-	machine, _ := os.ReadFile("/proc/stat") // without it, no processor counts
-	return processors(string(machine), Processors())
-}
+func ReadProcessors() Usage { return processors(promfs.DefaultMountPoint, Processors()) }
 
-// processors adds up the lines of /proc/stat for some processors.
-func processors(machine string, allowed []int) (u Usage) {
-	for line := range strings.Lines(machine) {
-		fields := strings.Fields(line) // cpu3 user nice system idle iowait irq softirq steal …
-		if len(fields) < 9 || !strings.HasPrefix(fields[0], "cpu") {
-			continue
-		}
-		if number, err := strconv.Atoi(fields[0][len("cpu"):]); err == nil && slices.Contains(allowed, number) {
+// processors adds up the times of some processors. proc is where /proc is mounted.
+func processors(proc string, allowed []int) (u Usage) {
+	files, err := promfs.NewFS(proc)
+	if err != nil {
+		return u
+	}
+	machine, _ := files.Stat() // without it, no processor counts
+	for _, number := range allowed {
+		if cpu, online := machine.CPU[int64(number)]; online {
+			busy, idle, stolen := cpu.User+cpu.Nice+cpu.System, cpu.Idle+cpu.Iowait, cpu.Steal
 			u.Cores++
-			u.Busy += ticks(fields[1:4])
-			u.Idle += ticks(fields[4:6])
-			u.Stolen += ticks(fields[8:9])
-			u.All += ticks(fields[1:9])
+			u.Busy += fromSeconds(busy)
+			u.Idle += fromSeconds(idle)
+			u.Stolen += fromSeconds(stolen)
+			u.All += fromSeconds(busy + idle + stolen + cpu.IRQ + cpu.SoftIRQ)
 		}
 	}
 	return u
+}
+
+// fromSeconds restores the whole ticks that the library has converted to seconds.
+func fromSeconds(seconds float64) time.Duration {
+	return time.Duration(seconds * float64(time.Second)).Round(clockTick)
 }
 
 // ticks adds up times of /proc.

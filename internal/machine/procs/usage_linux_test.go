@@ -4,6 +4,7 @@ package procs
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -12,7 +13,11 @@ import (
 
 func TestProcessors(t *testing.T) {
 	const machine = "cpu  9 9 9 9 9 9 9 9\ncpu0 1 2 3 4 5 6 7 8 9 9\ncpu1 50 0 0 0 0 0 0 0 0 0\ncpu2 4 0 0 60 0 0 0 0 0 0\nintr 1 2 3 4 5 6 7 8 9\n"
-	if u := processors(machine, []int{0, 2, 3}); u.Cores != 2 || u.Busy != 100*time.Millisecond || u.All != time.Second ||
+	proc := t.TempDir()
+	if err := os.WriteFile(filepath.Join(proc, "stat"), []byte(machine), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if u := processors(proc, []int{0, 2, 3}); u.Cores != 2 || u.Busy != 100*time.Millisecond || u.All != time.Second ||
 		u.Idle != 690*time.Millisecond || u.Stolen != 80*time.Millisecond {
 		t.Errorf("%+v", u)
 	}

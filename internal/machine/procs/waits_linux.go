@@ -3,9 +3,10 @@
 package procs
 
 import (
-	"fmt"
 	"os"
-	"strconv"
+	"time"
+
+	promfs "github.com/prometheus/procfs"
 )
 
 // ReadActivity returns the activity of some processes until now. What can't be read counts as 0.
@@ -14,17 +15,17 @@ func ReadActivity(pids []int) Activity {
 	paging, _ := os.ReadFile("/proc/vmstat")
 	a.machineBytes = (numberAfter(paging, "pgpgin ") + numberAfter(paging, "pgpgout ")) << 10
 	for _, pid := range pids {
-		dir := "/proc/" + strconv.Itoa(pid)
-		if traffic, err := os.ReadFile(dir + "/io"); err == nil {
-			a.bytes[pid] = numberAfter(traffic, "read_bytes:") + numberAfter(traffic, "write_bytes:")
+		process, err := promfs.NewProc(pid)
+		if err != nil {
+			continue // it has ended
 		}
-		tasks, _ := os.ReadDir(dir + "/task")
+		if traffic, err := process.IO(); err == nil {
+			a.bytes[pid] = int64(traffic.ReadBytes + traffic.WriteBytes)
+		}
+		tasks, _ := promfs.AllThreads(pid)
 		for _, task := range tasks {
-			counters, _ := os.ReadFile(dir + "/task/" + task.Name() + "/schedstat")
-			t := thread{process: pid}
-			var id, ran int
-			if _, err := fmt.Sscan(task.Name()+" "+string(counters), &id, &ran, &t.waited, &t.wakeups); err == nil {
-				a.threads[id] = t
+			if counters, err := task.Schedstat(); err == nil {
+				a.threads[task.PID] = thread{process: pid, waited: time.Duration(counters.WaitingNanoseconds), wakeups: int64(counters.RunTimeslices)}
 			}
 		}
 	}
