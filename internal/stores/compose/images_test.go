@@ -6,7 +6,9 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -53,20 +55,79 @@ func TestOnlyAnImageOfARegistryIsPulled(t *testing.T) {
 	}
 }
 
-func TestCompressedLayers(t *testing.T) {
-	var inGzip, inZstd bytes.Buffer
-	encoder, _ := zstd.NewWriter(&inZstd)
-	for layer, compressor := range map[*bytes.Buffer]io.WriteCloser{&inGzip: gzip.NewWriter(&inGzip), &inZstd: encoder} {
-		archive, dir := tar.NewWriter(compressor), t.TempDir()
-		if err := errors.Join(archive.WriteHeader(&tar.Header{Name: "server"}), archive.Close(), compressor.Close()); err != nil {
-			t.Fatal(err)
+// A compression packs a layer.
+type compression func(layer []byte) []byte
+
+func uncompressed(layer []byte) []byte { return layer }
+
+func inGzip(layer []byte) []byte {
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	w.Write(layer) // to memory
+	w.Close()
+	return packed.Bytes()
+}
+
+func inZstd(layer []byte) []byte {
+	encoder, _ := zstd.NewWriter(nil) // it has no options that could be wrong
+	return encoder.EncodeAll(layer, nil)
+}
+
+// archiveOf returns a tar file. A content of "->target" stands for a symbolic link.
+func archiveOf(files map[string]string) []byte {
+	var archive bytes.Buffer
+	w := tar.NewWriter(&archive)
+	for name, content := range files {
+		if target, isLink := strings.CutPrefix(content, "->"); isLink {
+			w.WriteHeader(&tar.Header{Name: name, Typeflag: tar.TypeSymlink, Linkname: target})
+			continue
 		}
-		if err := applyCompressed(dir, bytes.NewReader(layer.Bytes()[:layer.Len()/2])); err == nil {
-			t.Errorf("%T: half of a layer is accepted", compressor)
+		w.WriteHeader(&tar.Header{Name: name, Mode: 0o644, Size: int64(len(content))})
+		io.WriteString(w, content)
+	}
+	w.Close()
+	return archive.Bytes()
+}
+
+// savedImage returns an image whose third layer repeats the first, which Docker stores as a link.
+func savedImage(packFirst, packSecond compression) io.ReadSeeker {
+	first := archiveOf(map[string]string{"server": "first"})
+	second := archiveOf(map[string]string{"server": "second", "config": "second"})
+	image := archiveOf(map[string]string{
+		"manifest.json": `[{"Config": "config.json", "Layers": ["1/layer.tar", "2/layer.tar", "3/layer.tar"]}]`,
+		"config.json": fmt.Sprintf(`{"rootfs": {"type": "layers", "diff_ids": ["sha256:%x", "sha256:%x", "sha256:%[1]x"]}}`,
+			sha256.Sum256(first), sha256.Sum256(second)),
+		"1/layer.tar": string(packFirst(first)),
+		"2/layer.tar": string(packSecond(second)),
+		"3/layer.tar": "->../1/layer.tar",
+	})
+	return bytes.NewReader(image)
+}
+
+// The containerd image store saves each layer as it was pulled or built, so one image can have several compressions.
+func TestCompressedAndRepeatedLayers(t *testing.T) {
+	compressions := map[string]compression{"tar": uncompressed, "gzip": inGzip, "zstd": inZstd}
+	for firstName, first := range compressions {
+		for secondName, second := range compressions {
+			dir := t.TempDir()
+			err := unpack(t.Context(), savedImage(first, second), dir)
+			server, _ := os.ReadFile(filepath.Join(dir, "server"))
+			config, _ := os.ReadFile(filepath.Join(dir, "config"))
+			if err != nil || string(server) != "first" || string(config) != "second" {
+				t.Errorf("%s and %s: got %q and %q, %v", firstName, secondName, server, config, err)
+			}
 		}
-		err := applyCompressed(dir, layer)
-		if _, missing := os.Stat(filepath.Join(dir, "server")); err != nil || missing != nil {
-			t.Errorf("%T: %v, %v", compressor, err, missing)
+	}
+}
+
+func TestHalfOfALayerIsRejected(t *testing.T) {
+	for name, pack := range map[string]compression{"gzip": inGzip, "zstd": inZstd} {
+		half := func(layer []byte) []byte {
+			packed := pack(layer)
+			return packed[:len(packed)/2]
+		}
+		if err := unpack(t.Context(), savedImage(pack, half), t.TempDir()); err == nil {
+			t.Errorf("%s: no error", name)
 		}
 	}
 }
