@@ -24,7 +24,7 @@ root=$(go env GOROOT)
 [ -f "$root/LICENSE" ] || { echo "notices.sh: Go's LICENSE is not in $(go env GOROOT)" >&2; exit 1; }
 licences "$root" | while read -r file; do show "$(go env GOVERSION): ${file##*/}" "$file"; done
 
-for file in $(find reports serve -name '*.LICENSE' | sort); do show "${file##*/}" "$file"; done
+for file in $(find internal/reporting -name '*.LICENSE' | sort); do show "${file##*/}" "$file"; done
 
 packages=$(go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}}|{{.Dir}}|{{$.Dir}}{{end}}{{end}}' ./cmd/whitewater)
 # Parts of a module may have licences of their own, so every folder from a package up to its module counts.
