@@ -8,7 +8,7 @@
 // Most programs need nothing else. The module's root package has a tour of the API, with examples. The other names serve rarer needs:
 //
 //   - [Open] reads a stored run, to judge it again.
-//   - [Resolve] turns a scenario into a [Plan], and [Drive] carries that out on a cluster that is already running.
+//   - [Resolve] turns a scenario into a [Plan], with every choice made.
 //   - [Names] returns what scenarios.Find needs to load a scenario, and [DrawSeed] gives it a seed.
 //   - [Provide] and [ClientOf] prepare the programs of a target file.
 //

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -23,15 +22,10 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/plans"
 )
 
-// Drive carries out a plan on a running cluster and records it: load and faults, healing, convergence, final reads,
-// evidence. When ctx ends early the load stops and the rest is still done. The error says what kept the run from being
-// carried out; what was recorded until then can be judged.
-func Drive(ctx context.Context, c *cluster.Cluster, plan Plan, rec *history.Recorder, log *slog.Logger) error {
-	return drive(ctx, live.New(c, plan, rec, log))
-}
-
-// drive carries out a run, unless its cluster is lost before the end.
-func drive(ctx context.Context, run *live.Run) error {
+// Drive carries out a run on its cluster and records it, unless that cluster is lost before the end: load and faults, healing,
+// convergence, final reads, evidence. When ctx ends early the load stops and the rest is still done. The error says what kept the run
+// from being carried out; what was recorded until then can be judged. Programs call Run, which prepares the run.
+func Drive(ctx context.Context, run *live.Run) error {
 	if err := faults.Place(run); err != nil {
 		return err
 	}

@@ -77,7 +77,7 @@ func together(t *testing.T, s *scenarios.Scenario, bug string, number int, dies 
 			return all[i], nil, nil
 		}
 		rec.UpdateMeta(func(m *history.Meta) { m.Nodes, m.ElectionTimeout = c.Nodes, c.ElectionTimeout })
-		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := Drive(t.Context(), live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		h = rec.History()

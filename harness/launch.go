@@ -140,7 +140,7 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	}
 	run.Meter.Start()
 
-	err = drive(loading, run)
+	err = Drive(loading, run)
 
 	measured := run.Waits.For("an fsync")
 	run.Meter.Finish(&r.Fidelity)

@@ -11,6 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -122,7 +123,7 @@ func TestFinalReadsDoWithoutAStuckMember(t *testing.T) {
 			client, err := dial(ctx, n)
 			return flakyClient{client, make(chan struct{}, 1000)}, err
 		}
-		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := Drive(t.Context(), live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		ops, lost := rec.History().Ops, 0

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -168,7 +169,7 @@ func runWithSlowLinkBugs(t *testing.T, s *scenarios.Scenario, bugs []slowLinkBug
 	for _, plant := range bugs {
 		plant(store, links.slow.Load, rec.Now)
 	}
-	if err := Drive(t.Context(), store, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+	if err := Drive(t.Context(), live.New(store, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 		t.Fatal(err)
 	}
 	return rec.History()

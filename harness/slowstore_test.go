@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -78,7 +79,7 @@ func (s *slowStore) run(t *testing.T, scenario *scenarios.Scenario) (h *history.
 			client, err := dial(ctx, node)
 			return queuedClient{client, s}, err
 		}
-		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := Drive(t.Context(), live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		h = rec.History()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -89,7 +90,7 @@ func driveLagging(t *testing.T, s *scenarios.Scenario, lags [3]time.Duration) (h
 			},
 		}
 		rec := history.NewRecorder(plan.Meta)
-		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := Drive(t.Context(), live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		h = rec.History()

@@ -115,7 +115,7 @@ func TestEachMemberLeadsSoThatItsOwnCopyIsRead(t *testing.T) {
 				leads := func() bool { return c.Status(ctx, node).Leader == node }
 				return leaderOnly{client, leads, node == forgetful, func() { led.Store(node, true) }}, err
 			}
-			if err := drive(t.Context(), run); err != nil {
+			if err := Drive(t.Context(), run); err != nil {
 				t.Fatal(err)
 			}
 			h := rec.History()

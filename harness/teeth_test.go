@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -34,7 +35,7 @@ func rehearse(t *testing.T, s *scenarios.Scenario, bug string) *history.History 
 		rec.UpdateMeta(func(m *history.Meta) {
 			m.Target, m.Nodes, m.ElectionTimeout = memkv.Driver.Name, c.Nodes, c.ElectionTimeout // so that etcd's excuses and known bugs don't apply
 		})
-		if err := Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := Drive(t.Context(), live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		h = rec.History()
@@ -163,7 +164,7 @@ func TestInterrupted(t *testing.T) {
 		defer c.Close()
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second) // in the middle of the first fault
 		defer cancel()
-		if err := Drive(ctx, c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := Drive(ctx, live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		h := rec.History()

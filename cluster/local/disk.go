@@ -6,7 +6,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/internal/machine/disk"
-	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
 )
 
@@ -16,7 +15,7 @@ type ownDisk struct {
 	on *Machine
 }
 
-// Disk implements machine.Machine. If the system doesn't allow such disks, starting a process on it fails; TryDisk finds out earlier.
+// Disk implements machine.Machine. If the system doesn't allow such disks, starting a process on it fails; probes.Disks finds out earlier.
 func (m *Machine) Disk(_ context.Context, member string, record func(writelog.Op)) (machine.Disk, error) {
 	dir, err := m.Path(member)
 	if err != nil {
@@ -29,6 +28,3 @@ func (m *Machine) Disk(_ context.Context, member string, record func(writelog.Op
 func (d ownDisk) Start(c machine.Command) (machine.Process, error) {
 	return d.on.StartWith(c, d.Disk.Start)
 }
-
-// TryDisk returns why members can't have disks of their own on this machine, or nil.
-func TryDisk(context.Context) error { return probes.Disks() }

@@ -52,7 +52,7 @@ func addForeignFlags(cmd *cobra.Command) *foreignFlags {
 }
 
 func (f *foreignFlags) options() exchange.Options {
-	o := exchange.Options{Initial: *f.initial, StreamViolates: f.violates}
+	o := exchange.Options{Initial: *f.initial, Violates: f.violates}
 	if f.cas.value == "differed" {
 		o.FailedCAS = exchange.Differed
 	}

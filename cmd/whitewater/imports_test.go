@@ -97,10 +97,14 @@ func TestRobustnessKeysOnly(t *testing.T) {
 
 // A correct register that begins with 0 is never accused, although the history doesn't say how it began.
 func TestRegistersThatBeganWithZero(t *testing.T) {
+	violates := func(s *history.Stream) (bool, error) {
+		h, err := s.Whole(t.Context())
+		return err == nil && accuses(h), err
+	}
 	asked := 0
 	for seed := range uint64(300) {
 		text := tutorial(rand.New(rand.NewPCG(seed, 3)))
-		h, _, err := exchangetest.Load([]byte(text), exchange.Options{Violates: accuses})
+		h, _, err := exchangetest.Load([]byte(text), exchange.Options{Violates: violates})
 		if err != nil || accuses(h) {
 			t.Fatalf("seed %d: accused (%v):\n%s", seed, err, text)
 		}

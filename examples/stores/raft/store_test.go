@@ -10,8 +10,8 @@ import (
 	"github.com/whitewater-kv/whitewater"
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/places/hosts"
-	"github.com/whitewater-kv/whitewater/internal/stores/members"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -48,7 +48,7 @@ func TestStaleRead(t *testing.T) {
 func TestPowerLoss(t *testing.T) {
 	t.Parallel()
 	tier.Slow(t, "its members have simulated disks in real time")
-	tier.Needs(t, "FUSE", members.TryDisk(t.Context()))
+	tier.Needs(t, "FUSE", probes.Disks())
 	for _, bug := range []string{"", "no-folder-sync"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			whitewater.Test(t, whitewater.Config{Build: ".", Env: map[string]string{"BUG": bug}, Change: func(s *scenarios.Scenario) {

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -159,7 +160,7 @@ func record(t *testing.T, s *scenarios.Scenario, start func(number int, now func
 				return members[slices.Index(c.Nodes, node)], nil
 			}
 		}
-		if err := harness.Drive(t.Context(), c, plan, rec, slog.New(slog.DiscardHandler)); err != nil {
+		if err := harness.Drive(t.Context(), live.New(c, plan, rec, slog.New(slog.DiscardHandler))); err != nil {
 			t.Fatal(err)
 		}
 		recorded = rec.History()

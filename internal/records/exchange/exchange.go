@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
@@ -48,12 +47,10 @@ type Options struct {
 	Initial string
 	// Violates judges a history. It is asked if Initial is empty and only a search can tell whether writes explain the first
 	// reads. If it is nil, they are assumed to.
-	Violates func(*history.History) bool
-	// StreamViolates takes the place of Violates, for a history that needn't fit in memory.
-	StreamViolates func(*history.Stream) (bool, error)
+	Violates func(*history.Stream) (bool, error)
 }
 
-// format is a form of file that Load reads.
+// format is a form of file that Open reads.
 type format struct {
 	clean func(text []byte) []byte // takes out of some lines what isn't part of the form
 	looks func(text []byte) bool   // whether a file is of this form, by how it begins
@@ -65,29 +62,10 @@ type format struct {
 // formats are tried in this order. The last one also gets the files that fit none, because a log may begin with anything.
 var formats = []format{jsonMaps, ednMaps, jepsenLog}
 
-// Read reads a history of another tool whose registers begin empty. See Load.
-func Read(data []byte, cas FailedCAS) (h *history.History, notes []string, err error) {
-	return Load(data, Options{FailedCAS: cas, Initial: "nil"})
-}
-
-// Load reads a history of another tool. The text shows which format it is in. The notes say what was read in a weaker
-// sense than it was written; what can't be judged at all is in the history's Meta.Incomplete.
-func Load(data []byte, o Options) (h *history.History, notes []string, err error) {
-	return load(formats, data, o)
-}
-
-func load(formats []format, data []byte, o Options) (*history.History, []string, error) {
-	imported, err := open(context.Background(), formats, bytes.NewReader(data), o, math.MaxInt)
-	if err != nil {
-		return nil, nil, err
-	}
-	return imported.Stream.Outline, imported.Notes, nil
-}
-
 // Imported is a history that Open has read.
 type Imported struct {
 	Stream *history.Stream
-	Notes  []string // as those of Load
+	Notes  []string // what was read in a weaker sense than it was written; what can't be judged at all is in Meta.Incomplete
 
 	journal spool
 }
@@ -98,12 +76,13 @@ func (i *Imported) Close() { i.journal.close() }
 // shortBytes is the size up to which a history's events, and its operations as JSON lines, stay in memory.
 const shortBytes = 8 << 20
 
-// Open is Load for a history that needn't fit in memory. It reads r once, and keeps a long history in a temporary file.
+// Open reads a history of another tool. The text shows which format it is in. It reads r once, and keeps a long history in a temporary
+// file.
 func Open(ctx context.Context, r io.Reader, o Options) (*Imported, error) {
-	return open(ctx, formats, r, o, shortBytes)
+	return open(ctx, r, o, shortBytes)
 }
 
-func open(ctx context.Context, formats []format, r io.Reader, o Options, limitBytes int) (*Imported, error) {
+func open(ctx context.Context, r io.Reader, o Options, limitBytes int) (*Imported, error) {
 	head, text, err := plainText(r)
 	if err != nil {
 		return nil, err
@@ -116,7 +95,7 @@ func open(ctx context.Context, formats []format, r io.Reader, o Options, limitBy
 	in.forgetOperations()
 	defer in.forgetEvents()
 	var s *history.Stream
-	if err = in.read(ctx, formats, text); err == nil {
+	if err = in.read(ctx, text); err == nil {
 		s, err = in.history(ctx)
 	}
 	if err = cmp.Or(in.events.err, err); err != nil {
@@ -127,7 +106,7 @@ func open(ctx context.Context, formats []format, r io.Reader, o Options, limitBy
 }
 
 // read gathers the events of a text, in the first format that its beginning fits, or else in the last one.
-func (in *importer) read(ctx context.Context, formats []format, text io.Reader) error {
+func (in *importer) read(ctx context.Context, text io.Reader) error {
 	var f format
 	var clean func([]byte) []byte
 	for _, f = range formats {

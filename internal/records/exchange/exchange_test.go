@@ -252,7 +252,7 @@ func readText(data []byte, cas FailedCAS) (*history.History, []string, error) {
 
 // loadText imports a history without a temporary file, however long it is.
 func loadText(data []byte, o Options) (*history.History, []string, error) {
-	imported, err := open(context.Background(), formats, bytes.NewReader(data), o, math.MaxInt)
+	imported, err := open(context.Background(), bytes.NewReader(data), o, math.MaxInt)
 	if err != nil {
 		return nil, nil, err
 	}

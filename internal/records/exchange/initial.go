@@ -136,18 +136,14 @@ func (t *translator) guessed(ctx context.Context, h *history.History) (map[strin
 
 // violates asks the options whether the history is a violation as it stands.
 func (in *importer) violates(ctx context.Context, h *history.History) (bool, error) {
-	if in.Violates == nil && in.StreamViolates == nil {
+	if in.Violates == nil {
 		return false, nil
 	}
 	s, err := in.journal.stream(ctx, *h)
 	if err != nil {
 		return false, err
 	}
-	if in.StreamViolates != nil {
-		return in.StreamViolates(s)
-	}
-	whole, err := s.Whole(ctx)
-	return err == nil && in.Violates(whole), err
+	return in.Violates(s)
 }
 
 // keysInMessage bounds the keys whose initial values a message shows.

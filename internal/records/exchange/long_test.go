@@ -20,7 +20,7 @@ import (
 // fromDisk imports a text as if it were too long for memory.
 func fromDisk(t *testing.T, text string, o Options) (*history.History, []string) {
 	t.Helper()
-	imported, err := open(t.Context(), formats, strings.NewReader(text), o, 0)
+	imported, err := open(t.Context(), strings.NewReader(text), o, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func TestImportFromDisk(t *testing.T) {
 		if _, rest, isStory := strings.Cut(input, "-- input --\n"); isStory {
 			input, _, _ = strings.Cut(rest, "-- history --\n")
 		}
-		for _, o := range []Options{{}, {Initial: "0"}, {Violates: func(h *history.History) bool { return len(h.Ops) > 0 }}} {
+		for _, o := range []Options{{}, {Initial: "0"}, {Violates: func(s *history.Stream) (bool, error) { return s.Ops > 0, nil }}} {
 			want, wantNotes, err := loadText([]byte(input), o)
 			if err != nil {
 				t.Fatalf("%s: %v", file, err)
@@ -150,7 +150,7 @@ func TestOpenReportsTheMachine(t *testing.T) {
 		t.Errorf("a file that can't be read: %v", err)
 	}
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
-	_, err = open(t.Context(), formats, strings.NewReader(writesAs(1, log, "")), Options{}, 0)
+	_, err = open(t.Context(), strings.NewReader(writesAs(1, log, "")), Options{}, 0)
 	if !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("without a temporary directory: %v", err)
 	}

@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/whitewater-kv/whitewater/history"
 )
 
 // ednMaps are operation maps, one after the other or in one vector, as in Jepsen's history.edn and in Porcupine's
@@ -94,11 +92,6 @@ func (r *ednReader) slide(text io.Reader) (more bool, err error) {
 		return false, nil
 	}
 	return true, err
-}
-
-// ReadEDN reads a history of operation maps in EDN whose registers begin empty.
-func ReadEDN(data []byte, cas FailedCAS) (*history.History, []string, error) {
-	return load([]format{ednMaps}, data, Options{FailedCAS: cas, Initial: "nil"})
 }
 
 // addForm takes an operation map, a list of them, or a map that holds such a list as its history.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/levers"
-	"github.com/whitewater-kv/whitewater/cluster/local"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
@@ -55,9 +54,6 @@ func (g *Group) recorder(id history.NodeID) func(writelog.Op) {
 		}
 	}
 }
-
-// TryDisk returns why members can't have disks of their own on this machine, or nil.
-func TryDisk(ctx context.Context) error { return local.TryDisk(ctx) }
 
 // diskLever implements cluster.Disks and cluster.Traps.
 type diskLever struct{ members Processes }
