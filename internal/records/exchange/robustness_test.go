@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
 )
 
 // The reports in testdata/robustness have the form that etcd's tests write, from their own types; what they mean stands
@@ -51,6 +52,8 @@ func TestRobustnessErrors(t *testing.T) {
 		{"operations.json", `{"Input":{"Type":"txn","Txn":{"OperationsOnFailure":[{"Type":"put"}]}}}`, `client-1/operations.json: line 1: unknown operation type "put" in a transaction; allowed: range-operation, put-operation, delete-operation`},
 		{"operations.json", "{\"Input\":{\"Type\":\"defragment\"}}\n\n{\"Call\":\"soon\"}", `client-1/operations.json: line 3: json: cannot unmarshal string into Go struct field robustOp.Call of type int64`},
 		{"operations.json", `{"Input":{"Type":"range","Range":{}},"Call":2,"Return":1}`, `client-1/operations.json: line 1: an operation that returned at 1, before its call at 2`},
+		{"operations.json", "\ufeff{}\r{}", "client-1/operations.json: line 1: " + plaintext.ErrLoneCR.Error()},
+		{"watch.json", "{\x00}\x00", "client-1/watch.json: " + plaintext.ErrEncoding.Error()},
 		{"operations.json", `{"Input":`, `client-1/operations.json: line 1: unexpected EOF: the file is truncated, as when a test is killed`},
 		{"operations.json", `{"Input":{"Type":"range","Range":{"Start":"a","CountOnly":true}}}`, `client-1/operations.json: line 1: a request has the option "CountOnly", which this release of Whitewater doesn't know, so its response can't be checked`},
 		{"operations.json", `{"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Put":{"IgnoreValue":true}}]}}}`, `client-1/operations.json: line 1: a request has the option "IgnoreValue", which this release of Whitewater doesn't know, so its response can't be checked`},
