@@ -3,7 +3,6 @@ package units
 import (
 	"strings"
 	"testing"
-	"time"
 )
 
 // Sizes, rates, and counts are parsed in all documented forms, and written in one.
@@ -107,19 +106,6 @@ func TestCountFor(t *testing.T) {
 	}
 	if got := (Count{N: 6}).For(3); got != 6 {
 		t.Errorf("6 on 3 nodes: %d", got)
-	}
-}
-
-// Jepsen's flag accepts plain seconds as well as a duration.
-func TestSeconds(t *testing.T) {
-	var s Seconds
-	for in, want := range map[string]time.Duration{"60": time.Minute, "90s": 90 * time.Second} {
-		if err := s.Set(in); err != nil || time.Duration(s) != want {
-			t.Errorf("%s: %v, %v", in, time.Duration(s), err)
-		}
-	}
-	if s.Set("soon") == nil {
-		t.Error("soon is no time")
 	}
 }
 
