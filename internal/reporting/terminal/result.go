@@ -198,7 +198,7 @@ func (b *block) reasons() {
 func (b *block) claims() {
 	wide, value := 0, 0
 	for _, c := range b.s.Claims {
-		wide, value = max(wide, len([]rune(c.Expr))), max(value, len([]rune(c.ShowValue())))
+		wide, value = max(wide, layout.Width(c.Expr)), max(value, layout.Width(c.ShowValue()))
 	}
 	for i, c := range b.s.Claims {
 		label := "claims"
