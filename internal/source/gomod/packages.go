@@ -66,18 +66,29 @@ func inRequiredModule(ctx context.Context, dir, importPath string) string {
 	list.Dir = dir
 	var listed struct {
 		Dir    string
-		Module struct{ Dir string } // "" for a vendored one
+		Module listedModule
 	}
 	out, err := list.Output()
-	if err != nil || json.Unmarshal(out, &listed) != nil || listed.Module.Dir == "" || !standsAlone(listed.Module.Dir) {
+	if err != nil || json.Unmarshal(out, &listed) != nil || !listed.Module.standsAlone() {
 		return ""
 	}
 	return listed.Dir
 }
 
-// standsAlone reports whether the module in a directory has all that a build needs. A downloaded one may lack its go.sum, or the other
-// directories of its repository.
-func standsAlone(dir string) bool {
+// listedModule is a module as go list describes it.
+type listedModule struct {
+	Dir string // "" if it is vendored
+	Sum string // "" unless it was downloaded
+}
+
+// standsAlone reports whether a module has all that a build needs. A download leaves out vendored packages and the other modules of its
+// repository, and may lack a go.sum.
+func (m listedModule) standsAlone() bool {
+	dir := m.Dir
+	isIncomplete := m.Sum != "" && (exists(filepath.Join(dir, "vendor")) || exists(filepath.Join(dir, "go.work")))
+	if dir == "" || isIncomplete {
+		return false
+	}
 	text, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 	if err != nil {
 		return false

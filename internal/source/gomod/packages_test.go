@@ -59,3 +59,14 @@ replace example.com/part => ../../part
 		}
 	}
 }
+
+func TestADownloadLacksItsVendoredPackages(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, fstest.MapFS{"go.mod": {Data: []byte("module kv\n")}, "vendor/modules.txt": {}}); err != nil {
+		t.Fatal(err)
+	}
+	checkout, download := listedModule{Dir: dir}, listedModule{Dir: dir, Sum: "h1:sum"}
+	if !checkout.standsAlone() || download.standsAlone() {
+		t.Errorf("the checkout stands alone: %v; the download: %v", checkout.standsAlone(), download.standsAlone())
+	}
+}
