@@ -14,7 +14,7 @@ import (
 
 // hasTitle reports whether a check's kind of finding is in the list of anomalies. If the name is not that of a check, any check will do.
 func hasTitle(name, kind string) bool {
-	_, exact := Find(name)
+	_, exact := find(name)
 	return slices.ContainsFunc(All, func(c Checker) bool {
 		_, ok := AnomalyOf(c.Name, kind)
 		return ok && (c.Name == name || !exact)

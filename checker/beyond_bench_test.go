@@ -63,7 +63,7 @@ func BenchmarkOthers(b *testing.B) {
 }
 
 func benchAlone(b *testing.B, name string, h *history.History, n int) {
-	c, _ := Find(name)
+	c, _ := find(name)
 	b.Run(fmt.Sprintf("%s/%d", name, n), func(b *testing.B) {
 		measure(b, n, func() {
 			if r := judge(context.Background(), c, h, generous); r.Verdict != Pass {

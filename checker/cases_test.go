@@ -42,11 +42,11 @@ func runCases(t *testing.T, name string, judge check.Func) {
 			if second[0].Bug != "" {
 				t.Error(second[0].Bug)
 			}
-			if _, builtIn := Find(name); builtIn {
+			if _, builtIn := find(name); builtIn {
 				sameInPieces(t, parse(t, strings.Join(lines, "\n")), []string{name}, Limits{BriefPauses: true}, 1)
 			}
 			for _, c := range result.Counterexample {
-				if _, builtIn := Find(name); builtIn && !hasTitle(name, c.Kind) {
+				if _, builtIn := find(name); builtIn && !hasTitle(name, c.Kind) {
 					t.Errorf("kind %q has no title in anomalies_list.go", c.Kind)
 				}
 				if len(c.Ops) == 0 && len(c.Tables) == 0 {

@@ -40,7 +40,7 @@ var kindsOfRow = regexp.MustCompile("(?m)^\\| `([^|]+)` \\|")
 func TestRulesNameRealKinds(t *testing.T) {
 	found := 0
 	for name, body := range sectionsOf(t, checksPage) {
-		if _, isCheck := Find(name); !isCheck {
+		if _, isCheck := find(name); !isCheck {
 			continue
 		}
 		for _, row := range kindsOfRow.FindAllStringSubmatch(body, -1) {

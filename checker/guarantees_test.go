@@ -19,7 +19,7 @@ func TestGuaranteesAreDescribed(t *testing.T) {
 		if sections[name] == "" {
 			t.Errorf("no section on %s", name)
 		}
-		if _, ok := Find(name); !ok {
+		if _, ok := find(name); !ok {
 			t.Errorf("%s is not in the catalog", name)
 		}
 	}
@@ -42,7 +42,7 @@ func TestGuaranteesAreDescribed(t *testing.T) {
 // An empty history gives every one of them nothing to do, and none a verdict.
 func TestNothingToJudge(t *testing.T) {
 	for _, name := range beyond {
-		c, _ := Find(name)
+		c, _ := find(name)
 		if r := c.Check(context.Background(), &history.History{}, Limits{}); r.Verdict != Skipped || r.Why == "" {
 			t.Errorf("%s: %s: %q", name, r.Verdict, r.Why)
 		}
@@ -61,7 +61,7 @@ response 1 [2ms] rev=2 put (append/x 1 create=2 mod=2 version=1)`)
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	for _, name := range []string{"transactions", "watch", "serializable", "set"} {
-		c, _ := Find(name)
+		c, _ := find(name)
 		if r := c.Check(ctx, h, Limits{}); r.Verdict != Unknown || r.Why == "" {
 			t.Errorf("%s: %s: %q", name, r.Verdict, r.Why)
 		}

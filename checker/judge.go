@@ -245,8 +245,8 @@ func pace(used uint64) (end func()) {
 	return verdict.Collect(int(max(33, 100*garbageBytes/used)))
 }
 
-// Find returns the checker of that name.
-func Find(name string) (Checker, bool) {
+// find returns the checker of that name.
+func find(name string) (Checker, bool) {
 	for _, c := range All {
 		if c.Name == name {
 			return c, true
@@ -255,9 +255,9 @@ func Find(name string) (Checker, bool) {
 	return Checker{}, false
 }
 
-// named is Find for Judge: an unknown name becomes a checker that concludes nothing.
+// named is find for Judge: an unknown name becomes a checker that concludes nothing.
 func named(name string) Checker {
-	if c, ok := Find(name); ok {
+	if c, ok := find(name); ok {
 		return c
 	}
 	return Checker{Name: name, concerns: never, Check: func(context.Context, *history.History, Limits) Result {

@@ -142,7 +142,7 @@ func TestDetailsAreBounded(t *testing.T) {
 	res := judge(context.Background(), checker(func(context.Context, *history.History, Limits) Result {
 		return Result{Details: strings.Split(strings.Repeat("line\n", 99)+"line", "\n")}
 	}), &history.History{}, small)
-	if n := len(res.Details); n != Lines || res.Details[n-1] != "… and 51 more" {
+	if n := len(res.Details); n != verdict.Lines || res.Details[n-1] != "… and 51 more" {
 		t.Errorf("%d lines, the last %q", n, res.Details[n-1])
 	}
 }

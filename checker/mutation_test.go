@@ -43,7 +43,7 @@ func TestMutationsAreCaught(t *testing.T) {
 					}
 				}
 				for _, name := range m.Caught {
-					if _, there := Find(name); there && !slices.Contains(failed, name) {
+					if _, there := find(name); there && !slices.Contains(failed, name) {
 						t.Errorf("seed %d: not caught by %s, only by %v", seed, name, failed)
 					}
 				}

@@ -16,7 +16,6 @@ type (
 	Verdict        = verdict.Verdict
 	Result         = verdict.Result
 	Counterexample = verdict.Counterexample
-	Finding        = verdict.Finding
 	Table          = verdict.Table
 	Row            = verdict.Row
 	Limits         = verdict.Limits
@@ -30,9 +29,8 @@ const (
 	Skipped = verdict.Skipped
 )
 
-// Limits of a Result's details, and those that apply where Limits are zero.
+// The limits that apply where Limits are zero.
 const (
-	Lines              = verdict.Lines
 	DefaultTimeout     = verdict.DefaultTimeout
 	DefaultMemoryBytes = verdict.DefaultMemoryBytes
 )

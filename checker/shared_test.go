@@ -38,7 +38,7 @@ func sharingChangesNoVerdict(t *testing.T) {
 			names = append(names, All[i].Name)
 		}
 		for _, res := range Judge(context.Background(), h, names, lim) {
-			c, _ := Find(res.Checker)
+			c, _ := find(res.Checker)
 			single := judge(context.Background(), c, h, lim)
 			alone, among := judgement(t, single), judgement(t, res)
 			if alone != among {

@@ -24,14 +24,14 @@ import (
 const (
 	ScenarioFile  = "scenario.yaml"    // resolved: it runs again as it is
 	ScheduleFile  = judge.ScheduleFile // the faults, a line each
-	LogFile       = "whitewater.log"
-	ClientLogFile = "client.log"
-	ClientsFolder = "clients" // what client programs wrote to stderr
+	logFile       = "whitewater.log"
+	clientLogFile = "client.log"
+	clientsFolder = "clients" // what client programs wrote to stderr
 
-	CommandsFolder = faults.CommandsFolder  // the output of the commands of faults: 0.log for the first step of the schedule
-	GeneratorsLog  = load.GeneratorsLog     // what load generators wrote to stderr, if anything
-	FileLogFile    = powercut.FileLogFile   // what the members did to their files, if the run checks power cuts
-	PowerCutsFile  = powercut.PowerCutsFile // what power cuts would have left of each member's data
+	commandsFolder = faults.CommandsFolder  // the output of the commands of faults: 0.log for the first step of the schedule
+	generatorsLog  = load.GeneratorsLog     // what load generators wrote to stderr, if anything
+	fileLogFile    = powercut.FileLogFile   // what the members did to their files, if the run checks power cuts
+	powerCutsFile  = powercut.PowerCutsFile // what power cuts would have left of each member's data
 	ActivitiesFile = survey.ActivitiesFile  // the FileActivities of a simulated run with overtime
 )
 

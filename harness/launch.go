@@ -54,7 +54,7 @@ func (cfg Config) record(ctx context.Context, plan Plan, resources live.Resource
 	spec.Compacts = plans.LoadCompacts(&plan)
 	var programs *clients.Pool
 	if cfg.Client != nil {
-		programs = &clients.Pool{Program: *cfg.Client, Dir: r.Run.File(ClientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: r.Run.Own}
+		programs = &clients.Pool{Program: *cfg.Client, Dir: r.Run.File(clientsFolder), Timeout: plan.Timeout, Now: rec.Now, Own: r.Run.Own}
 		programs.Program.Redactor = redactor
 		spec.Program = programs.ForDriver()
 		spec.Program.EndpointOnly = cfg.Client.BuiltIn != nil && resources.Lease != nil

@@ -27,21 +27,21 @@ type logs struct {
 
 func openLogs(run *store.Run, members bool) (*logs, error) {
 	l := &logs{}
-	for _, name := range []string{LogFile, ClientLogFile} {
+	for _, name := range []string{logFile, clientLogFile} {
 		file, err := os.OpenFile(run.File(name), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("open a log: %w", err), l.close())
 		}
 		l.files = append(l.files, file)
 		switch name {
-		case LogFile:
+		case logFile:
 			l.own = slog.New(slog.NewJSONHandler(file, &slog.HandlerOptions{Level: slog.LevelDebug}))
-		case ClientLogFile:
+		case clientLogFile:
 			l.clients = file
 		}
 	}
 	if members {
-		file, err := run.Pack(FileLogFile)
+		file, err := run.Pack(fileLogFile)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("open a log: %w", err), l.close())
 		}
@@ -63,7 +63,7 @@ func (l *logs) close() error {
 // crashes first. If that failed, the member's evidence says so.
 func accountForLogs(run *store.Run, rec *history.Recorder) {
 	var names []string
-	for _, pattern := range []string{"nodes/*/*.log", ClientsFolder + "/*.log"} {
+	for _, pattern := range []string{"nodes/*/*.log", clientsFolder + "/*.log"} {
 		found, _ := fs.Glob(os.DirFS(run.Path()), pattern) // the pattern is right
 		names = append(names, slices.DeleteFunc(found, func(name string) bool { return !procs.Shortened(run.File(name)) })...)
 	}

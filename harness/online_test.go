@@ -78,7 +78,7 @@ func TestStopOnViolation(t *testing.T) {
 			t.Errorf("%q is not said once:\n%s", want, said)
 		}
 	}
-	log, err := r.Run.Read(LogFile)
+	log, err := r.Run.Read(logFile)
 	if err != nil || !strings.Contains(string(log), `"finding":"op `) {
 		t.Errorf("the log has no finding (%v)", err)
 	}
@@ -147,7 +147,7 @@ func TestOnlineOff(t *testing.T) {
 	benchmark.Target.Direct, benchmark.Faults.Random = true, nil
 	for why, s := range map[string]*scenarios.Scenario{"no selected check verifies the order of operations": unordered, "it is a benchmark": benchmark} {
 		r, said := recorded(t, s)
-		log, err := r.Run.Read(LogFile)
+		log, err := r.Run.Read(logFile)
 		if r.Online != nil || strings.Contains(said, "certified") || err != nil || !strings.Contains(string(log), why) {
 			t.Errorf("%s: %+v, %v\n%s", why, r.Online, err, said)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/keyprefix"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
@@ -88,9 +89,9 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 	store := trial.Store{
 		Nodes: c.Nodes, Dial: c.Dial, Reach: c.Reach, Addresses: c.Addresses, Supports: program.Supports, BuiltIn: program.BuiltIn,
 		Election: c.ElectionTimeout, Timeout: p.Timeout, Waiting: waiting, Serving: run.NoteStartup, Budget: run.Budget, Running: c.Prefix != "",
-		Slashes: slices.ContainsFunc(p.Loads, func(l Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
+		Slashes: slices.ContainsFunc(p.Loads, func(l plans.Load) bool { return strings.Contains(l.Workload.Prefix, "/") }),
 	}
-	store.DeletesAndSwaps = slices.ContainsFunc(p.Loads, func(l Load) bool {
+	store.DeletesAndSwaps = slices.ContainsFunc(p.Loads, func(l plans.Load) bool {
 		kinds := l.Workload.Sends(l.Params.Mix)
 		return slices.Contains(kinds, history.Delete) && slices.Contains(kinds, history.CAS)
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 // foreignLogs are the patterns of the logs that can quote other programs, apart from those of members, which their driver redacts.
-var foreignLogs = []string{ClientsFolder + "/*.log", CommandsFolder + "/*.log", ClientLogFile, GeneratorsLog, LogFile}
+var foreignLogs = []string{clientsFolder + "/*.log", commandsFolder + "/*.log", clientLogFile, generatorsLog, logFile}
 
 // guardLogs returns a function that redacts the logs of a run once they are closed. Until then, whitewater cleanup would remove the output
 // of its client programs and commands.
@@ -20,7 +20,7 @@ func guardLogs(run *store.Run, redactor secrets.Redactor) (redact func() error, 
 		return func() error { return nil }, nil
 	}
 	declare := func(kind string) error {
-		return errors.Join(run.Own(kind, ClientsFolder), run.Own(kind, CommandsFolder))
+		return errors.Join(run.Own(kind, clientsFolder), run.Own(kind, commandsFolder))
 	}
 	return func() error {
 		var errs []error

@@ -20,7 +20,7 @@ type jsonScanner struct {
 	at    int
 	depth int
 	stop  bool // leave the list that is being read
-	err   *ParseError
+	err   *parseError
 	names *names
 	arena *arena
 	large *largeValues
@@ -28,7 +28,7 @@ type jsonScanner struct {
 
 func (s *jsonScanner) fail(format string, args ...any) {
 	if s.err == nil {
-		s.err = &ParseError{Column: min(s.at, len(s.b)) + 1, Message: fmt.Sprintf(format, args...)}
+		s.err = &parseError{Column: min(s.at, len(s.b)) + 1, Message: fmt.Sprintf(format, args...)}
 	}
 }
 

@@ -171,7 +171,7 @@ func (b *block) parse(p *parser) {
 
 // fail records the error of a line.
 func (b *block) fail(line int, err error) {
-	if wrong := (*ParseError)(nil); line == b.line && errors.As(err, &wrong) {
+	if wrong := (*parseError)(nil); line == b.line && errors.As(err, &wrong) {
 		wrong.Column += b.shift
 	}
 	b.err = err

@@ -97,7 +97,7 @@ func TestLongLog(t *testing.T) {
 	stored[wrong] = 'x'
 	column := wrong - bytes.LastIndexByte(stored[:wrong], '\n')
 	_, err := ReadLines(bytes.NewReader(stored), func(Record) error { return nil })
-	if at := (*ParseError)(nil); !errors.As(err, &at) || at.Line != 3 || at.Column < column || at.Column > column+5 {
+	if at := (*parseError)(nil); !errors.As(err, &at) || at.Line != 3 || at.Column < column || at.Column > column+5 {
 		t.Errorf("%v, want line 3, column %d", err, column)
 	}
 }

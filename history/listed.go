@@ -100,7 +100,7 @@ func (s *scanner) vet(l *Line) {
 func ParseLines(texts []string) (lines []Line, err error) {
 	for i, text := range texts {
 		l, err := ParseLine(text)
-		if problem, ok := err.(*ParseError); ok {
+		if problem, ok := err.(*parseError); ok {
 			problem.Line = i + 1
 			return nil, problem
 		}

@@ -73,12 +73,12 @@ func (r *Request) Arrange(kvs []KV) []KV {
 	if o := r.Options; o.NoOrder && !o.filters() && r.Limit > 0 && int64(len(kvs)) > r.Limit {
 		kvs = kvs[:r.Limit+1]
 	}
-	return r.Options.Arrange(kvs)
+	return r.Options.arrange(kvs)
 }
 
-// Arrange takes the pairs of a range in the order of keys. It returns those that the options select, in their order. Pairs that are equal
+// arrange takes the pairs of a range in the order of keys. It returns those that the options select, in their order. Pairs that are equal
 // in this order stay in the order of keys; a store may return them in any.
-func (o Options) Arrange(kvs []KV) []KV {
+func (o Options) arrange(kvs []KV) []KV {
 	within := func(n, least, most int64) bool { return n >= least && (most == 0 || n <= most) }
 	kvs = slices.DeleteFunc(kvs, func(kv KV) bool {
 		return !within(kv.Mod, o.MinMod, o.MaxMod) || !within(kv.Create, o.MinCreate, o.MaxCreate)

@@ -59,8 +59,8 @@ type Event struct {
 	Prev   *KV // if asked for, and if there was one that is not compacted
 }
 
-// Same reports whether both say the same.
-func (e *Event) Same(other *Event) bool {
+// same reports whether both say the same.
+func (e *Event) same(other *Event) bool {
 	return e.Delete == other.Delete && e.KV == other.KV && (e.Prev == other.Prev || e.Prev != nil && other.Prev != nil && *e.Prev == *other.Prev)
 }
 

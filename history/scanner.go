@@ -9,15 +9,15 @@ import (
 	"unicode/utf8"
 )
 
-// ParseError says where a text form could not be read, and what is allowed there.
-type ParseError struct {
+// parseError says where a text form could not be read, and what is allowed there.
+type parseError struct {
 	Line, Column int // from 1; Line is 0 if a single line was parsed
 	Message      string
 
 	unknownWord bool // a newer release may know it
 }
 
-func (e *ParseError) Error() string {
+func (e *parseError) Error() string {
 	if e.Line == 0 {
 		return fmt.Sprintf("column %d: %s", e.Column, e.Message)
 	}
@@ -25,7 +25,7 @@ func (e *ParseError) Error() string {
 }
 
 // Is makes the error about an unknown word match errors.ErrUnsupported.
-func (e *ParseError) Is(target error) bool { return e.unknownWord && target == errors.ErrUnsupported }
+func (e *parseError) Is(target error) bool { return e.unknownWord && target == errors.ErrUnsupported }
 
 // scanner reads one line of the text form. The first error sticks: after it nothing matches and all values are zero, so
 // that parsers need not check each step.
@@ -33,7 +33,7 @@ type scanner struct {
 	line              string
 	at                int
 	depth             int
-	err               *ParseError
+	err               *parseError
 	peeked, peekedEnd int // the last word that peek found: parsers look at a word several times, and values are long
 }
 
@@ -42,7 +42,7 @@ const deepest = 32
 
 func (s *scanner) fail(format string, args ...any) {
 	if s.err == nil {
-		s.err = &ParseError{Column: utf8.RuneCountInString(s.line[:s.at]) + 1, Message: fmt.Sprintf(format, args...)}
+		s.err = &parseError{Column: utf8.RuneCountInString(s.line[:s.at]) + 1, Message: fmt.Sprintf(format, args...)}
 	}
 }
 

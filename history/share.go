@@ -109,7 +109,7 @@ func (v *values) events(r *WatchResponse) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	known := &v.recent[uint64(r.Events[0].KV.Mod)%recentEvents]
-	if slices.EqualFunc(*known, r.Events, func(a, b Event) bool { return a.Same(&b) }) {
+	if slices.EqualFunc(*known, r.Events, func(a, b Event) bool { return a.same(&b) }) {
 		r.Events = *known
 		return
 	}

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Complaints bounds the list that Wellformed gives; what is left out is counted in the last line.
-const Complaints = 50
+// mostComplaints bounds the list that Wellformed gives; what is left out is counted in the last line.
+const mostComplaints = 50
 
 // complaints is a bounded list of sentences.
 type complaints struct {
@@ -15,7 +15,7 @@ type complaints struct {
 }
 
 func (c *complaints) add(format string, args ...any) {
-	if len(c.lines) == Complaints {
+	if len(c.lines) == mostComplaints {
 		c.more++
 		return
 	}

@@ -47,12 +47,12 @@ operation 5 has an invalid outcome (9); use OK, Fail, or Unknown`
 
 // The list of complaints is bounded, and says how much it left out.
 func TestComplaintsBounded(t *testing.T) {
-	h := &History{Ops: make([]Op, 2*Complaints)}
+	h := &History{Ops: make([]Op, 2*mostComplaints)}
 	for i := range h.Ops {
 		h.Ops[i] = Op{ID: i, Process: Process(i), Call: 2, Return: 1, Request: Request{Kind: Get}}
 	}
 	got := Wellformed(h)
-	if len(got) != Complaints+1 || got[Complaints] != "and 50 more" {
+	if len(got) != mostComplaints+1 || got[mostComplaints] != "and 50 more" {
 		t.Errorf("%d complaints, the last %q", len(got), got[len(got)-1])
 	}
 }

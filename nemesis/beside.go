@@ -13,13 +13,13 @@ const (
 	routinePatience = 5 * time.Second
 )
 
-// Routine reports whether operators do this to a healthy cluster, so that it can go on beside other faults.
-func (f *Fault) Routine() bool {
+// routine reports whether operators do this to a healthy cluster, so that it can go on beside other faults.
+func (f *Fault) routine() bool {
 	return len(f.Levers) > 0 && !slices.ContainsFunc(f.Levers, func(l Lever) bool { return l != Admin })
 }
 
 // RoutineNames lists the faults that can go on beside others.
-func RoutineNames() (names []string) { return namesOf(func(f Fault) bool { return f.Routine() }) }
+func RoutineNames() (names []string) { return namesOf(func(f Fault) bool { return f.routine() }) }
 
 // PlanBeside draws routine work that goes on beside a schedule: on average, one step in every interval.
 func PlanBeside(rng *rand.Rand, work []string, interval, length time.Duration) (s Schedule) {

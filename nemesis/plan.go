@@ -28,8 +28,8 @@ type PlanOptions struct {
 // and for five faults in 30 s.
 const DefaultInterval = 5 * time.Second
 
-// DefaultFaults are the faults of a random schedule.
-var DefaultFaults = []string{"kill", "pause", "partition"}
+// defaultFaults are the faults of a random schedule.
+var defaultFaults = []string{"kill", "pause", "partition"}
 
 const (
 	tail     = 1500 * time.Millisecond // without faults at the end, for the last recovery
@@ -47,7 +47,7 @@ func (o PlanOptions) filled() PlanOptions {
 	o.GapMin = cmp.Or(o.GapMin, o.Interval*24/100)
 	o.GapMax = cmp.Or(o.GapMax, max(o.GapMin, o.Interval*36/100))
 	if len(o.Faults) == 0 {
-		o.Faults = DefaultFaults
+		o.Faults = defaultFaults
 	}
 	return o
 }

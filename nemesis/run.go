@@ -274,7 +274,7 @@ func (r *run) limitsOf(step Step, fault *Fault) (time.Duration, turn) {
 	switch {
 	case step.Beside: // other faults don't wait for it
 		return routinePatience, newTurn()
-	case step.Storm && fault.Routine():
+	case step.Storm && fault.routine():
 		return eventPatience * r.tempo, r.acting
 	case step.Storm && fault.Needs(Upkeep):
 		return r.untilQuiet + stormChangePatience*history.Tempo(r.tempo), r.acting

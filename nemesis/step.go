@@ -13,8 +13,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
-// DefaultHold is the length of a fault if none is given.
-const DefaultHold = faultnames.DefaultLength
+// defaultHold is the length of a fault if none is given.
+const defaultHold = faultnames.DefaultLength
 
 // Step is one line of a schedule.
 type Step struct {
@@ -138,7 +138,7 @@ func ParseFaultFlag(text string) (Step, error) {
 	when, command, _ := strings.Cut(when, "=")
 	from, length, ok := strings.Cut(when, "+")
 	if !ok {
-		length = DefaultHold.String()
+		length = defaultHold.String()
 	}
 	s, err := step(from, length, words[0], words[1:], command, false)
 	if err != nil {
@@ -184,7 +184,7 @@ func (s Step) check() error {
 	if err != nil {
 		return err
 	}
-	if s.Beside && !f.Routine() {
+	if s.Beside && !f.routine() {
 		return fmt.Errorf("%s can't run alongside other faults; allowed: %s", s.Fault, strings.Join(RoutineNames(), ", "))
 	}
 	if s.Fault == CommandFault && strings.TrimSpace(s.Command) == "" {

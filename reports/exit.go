@@ -12,7 +12,6 @@ const (
 	ExitEnvironment = summary.ExitEnvironment
 	ExitUsage       = summary.ExitUsage
 	ExitInternal    = summary.ExitInternal
-	ExitHangup      = summary.ExitHangup
 	ExitInterrupt   = summary.ExitInterrupt
 	ExitTerminated  = summary.ExitTerminated
 )

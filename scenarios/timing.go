@@ -74,10 +74,10 @@ const AllFiles = "*"
 const AllMembers = "all"
 
 // Asked reports whether the timing is anything but the zero value.
-func (t *Timing) Asked() bool { return t.Any() || t.Branch.At > 0 || t.Crash.Member != "" || t.Trace }
+func (t *Timing) Asked() bool { return t.any() || t.Branch.At > 0 || t.Crash.Member != "" || t.Trace }
 
-// Any reports whether anything isn't left to the seed.
-func (d *Disturbances) Any() bool { return d.Calm || d.addsDelays() }
+// any reports whether anything isn't left to the seed.
+func (d *Disturbances) any() bool { return d.Calm || d.addsDelays() }
 
 // AddsDelays reports whether any part of the run has other delays than those that the seed chooses.
 func (t *Timing) AddsDelays() bool { return t.addsDelays() || t.Branch.addsDelays() || t.Crash.At > 0 }
@@ -88,8 +88,8 @@ func (d *Disturbances) addsDelays() bool {
 
 // Limits of disturbances.
 const (
-	MostSlowPlaces     = 8
-	MostHolds          = 32
+	mostSlowPlaces     = 8
+	mostHolds          = 32
 	LongestSyncedPath  = 255
 	longestDisturbance = time.Minute
 )
@@ -152,7 +152,7 @@ func (t *Timing) check(say func(path, format string, args ...any)) {
 	t.Disturbances.check("timing", say)
 	t.Branch.check("timing.branch", say)
 	t.checkHolds(say)
-	if b := t.Branch; b.At == 0 && (b.Seed > 0 || b.Any()) {
+	if b := t.Branch; b.At == 0 && (b.Seed > 0 || b.any()) {
 		say("timing.branch", "needs a time above 0, such as `at: 3.2s`")
 	}
 	switch c := t.Crash; {
@@ -173,8 +173,8 @@ func (t *Timing) checkHolds(say func(path, format string, args ...any)) {
 	if len(t.Holds) > 0 && !t.Races {
 		say(path, "only works with `races: true`")
 	}
-	if len(t.Holds) > MostHolds {
-		say(path, "has %d accesses, and at most %d are allowed", len(t.Holds), MostHolds)
+	if len(t.Holds) > mostHolds {
+		say(path, "has %d accesses, and at most %d are allowed", len(t.Holds), mostHolds)
 	}
 	for _, h := range t.Holds {
 		checkPause(path, h.Function, h.Pause, say)
@@ -194,8 +194,8 @@ func checkPause(path, function string, pause time.Duration, say func(path, forma
 }
 
 func (d *Disturbances) check(path string, say func(path, format string, args ...any)) {
-	if len(d.Slow) > MostSlowPlaces {
-		say(path+".slow", "has %d places, and at most %d are allowed", len(d.Slow), MostSlowPlaces)
+	if len(d.Slow) > mostSlowPlaces {
+		say(path+".slow", "has %d places, and at most %d are allowed", len(d.Slow), mostSlowPlaces)
 	}
 	longest := units.FormatDuration(longestDisturbance)
 	for _, p := range d.Slow {

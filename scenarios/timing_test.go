@@ -21,7 +21,7 @@ timing:
 		t.Fatal(err)
 	}
 	again, err := Parse("timing.yaml", s.YAML(), Names{})
-	if err != nil || !reflect.DeepEqual(again.Timing, s.Timing) || s.Timing.Slow[0].Line != 214 || !s.Timing.Branch.Any() {
+	if err != nil || !reflect.DeepEqual(again.Timing, s.Timing) || s.Timing.Slow[0].Line != 214 || !s.Timing.Branch.any() {
 		t.Errorf("got %+v (%v) from\n%s", again, err, s.YAML())
 	}
 	if strings.Contains(string(Default().YAML()), "timing") {

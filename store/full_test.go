@@ -71,7 +71,7 @@ func TestFullAtAnyByte(t *testing.T) {
 	}
 	beside := func(r *Run) string {
 		text := ""
-		for _, name := range []string{FaultsFile, EventsFile} {
+		for _, name := range []string{faultsFile, eventsFile} {
 			data, err := r.Read(name)
 			if err != nil {
 				t.Error(err)

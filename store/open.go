@@ -158,8 +158,8 @@ func (r *Run) text() (*history.History, error) {
 	return h, nil
 }
 
-// ErrText is the error of reading text record by record.
-var ErrText = errors.New("a text history cannot be read record by record")
+// errText is the error of reading text record by record.
+var errText = errors.New("a text history cannot be read record by record")
 
 // Records gives the history's records to each, one after another as they were written, and keeps none. torn says that its
 // end is cut off. It ends with each's error. Text has to be read whole.
@@ -184,7 +184,7 @@ func (r *Run) records(read lineReader, each func(history.Record) error) (torn bo
 	case jsonLines:
 		torn, err = read(f, take)
 	default:
-		err = ErrText
+		err = errText
 	}
 	if eachErr != nil {
 		return torn, eachErr

@@ -88,7 +88,7 @@ func (r *Run) save() error {
 		r.whole += int64(len(r.unsaved))
 		r.unsaved = r.unsaved[:0]
 	}
-	return errors.Join(r.append(FaultsFile, &r.faults), r.append(EventsFile, &r.events))
+	return errors.Join(r.append(faultsFile, &r.faults), r.append(eventsFile, &r.events))
 }
 
 // Flush writes the records that a full disk has refused so far, if there are any. An error means that the history lacks records.

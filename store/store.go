@@ -22,8 +22,8 @@ import (
 // The files that the store itself writes into a run's folder.
 const (
 	HistoryFile  = "history.jsonl.zst"
-	FaultsFile   = "faults.jsonl"
-	EventsFile   = "events.jsonl"
+	faultsFile   = "faults.jsonl"
+	eventsFile   = "events.jsonl"
 	OwnedFile    = "owned.json"
 	ManifestFile = "MANIFEST"
 	VerdictFile  = "verdict.json" // written by reports; the store reads its verdict and exit code

@@ -7,8 +7,8 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Balance is the initial balance of every account.
-const Balance = 100
+// balance is the initial balance of every account.
+const balance = 100
 
 // Bank transfers money between accounts. Their total never changes, and no balance is below zero. Balances are decimal
 // numbers, so they are the only values that aren't unique.
@@ -56,7 +56,7 @@ func (g *bank) open() history.Request {
 	for i := range g.accounts {
 		key := g.account(i)
 		txn.If = append(txn.If, history.Compare{Key: key, Target: "create", Op: "="})
-		txn.Then = append(txn.Then, put(key, strconv.Itoa(Balance)))
+		txn.Then = append(txn.Then, put(key, strconv.Itoa(balance)))
 		txn.Else = append(txn.Else, get(key))
 	}
 	return txn

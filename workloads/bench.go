@@ -54,14 +54,14 @@ var (
 		return history.Request{Kind: history.Txn, Then: []history.Request{put(g.key(), g.values.next())}}
 	})
 
-	TxnPut = bench(Workload{
+	txnPut = bench(Workload{
 		Name: "txn-put", Doc: "transactions of txn-ops puts to different keys",
 		Requests: requests{always: {history.Txn}},
 		Settings: keySettings(),
 		Params:   Params{TxnOps: 4, KeySpace: 1000},
 	}, func(g *benchmark) history.Request { return history.Request{Kind: history.Txn, Then: g.puts()} })
 
-	WatchLatency = bench(Workload{
+	watchLatency = bench(Workload{
 		Name: "watch-latency", Doc: "puts with a watch on every member, to measure the time from put to event",
 		Requests: requests{always: {history.Put}},
 		Settings: keySettings(watchersSetting),
@@ -88,7 +88,7 @@ var (
 		Params:   Params{RangeLimit: 100, KeySpace: 1000},
 	}, (*benchmark).nextPage)
 
-	LeaseExpiry = bench(Workload{
+	leaseExpiry = bench(Workload{
 		Name: "lease-expiry", Doc: "lease grants with one put each; the leases are left to expire",
 		Traits:   traits.Workload{ExpiringLeases: true},
 		Requests: requests{always: {history.Grant, history.Put}},

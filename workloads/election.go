@@ -8,10 +8,10 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. With outlast,
+// election has candidates that campaign, proclaim values while they lead, and resign or revoke their lease. With outlast,
 // a leader stays until the leases of the waiting candidates have ended. With observe, it resigns and waits for the next one.
 // With persist, it stays as long, and candidates that give up waiting keep their leases. One worker in four only asks who leads.
-var Election = Workload{
+var election = Workload{
 	Name:   "election",
 	Doc:    "candidates campaign, proclaim and resign; observers ask who leads",
 	Prefix: "election/",

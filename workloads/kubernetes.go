@@ -9,9 +9,9 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Kubernetes sends what an API server sends to etcd: writes that require an unchanged revision, lists in pages that all show the
+// kubernetes sends what an API server sends to etcd: writes that require an unchanged revision, lists in pages that all show the
 // same revision, events that expire, compactions to an earlier revision, and watches with bookmarks.
-var Kubernetes = Workload{
+var kubernetes = Workload{
 	Name:   "kubernetes",
 	Doc:    "what a Kubernetes API server does: guarded writes, paged lists, watches with progress notifications, events under leases, compaction",
 	Prefix: registry,

@@ -8,9 +8,9 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Lease has keys under leases, which are kept alive for a while and then revoked or left to expire while their owner
+// lease has keys under leases, which are kept alive for a while and then revoked or left to expire while their owner
 // watches. Every third worker only reads.
-var Lease = Workload{
+var lease = Workload{
 	Name:   "lease",
 	Doc:    "keys under leases: kept alive, revoked, left to expire",
 	Prefix: "lease/",
@@ -32,8 +32,8 @@ var Lease = Workload{
 	Watches: func(Params, history.NodeID, *rand.Rand) []history.Watch { return []history.Watch{watching("lease/")} },
 }
 
-// Discovery has services that register under a lease, renew it, and leave or crash, and clients that look them up.
-var Discovery = Workload{
+// discovery has services that register under a lease, renew it, and leave or crash, and clients that look them up.
+var discovery = Workload{
 	Name:   "discovery",
 	Doc:    "services register under a lease, renew, leave or crash; clients look them up and watch",
 	Prefix: "svc/",

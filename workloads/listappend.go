@@ -7,7 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 )
 
-// ListAppend appends single elements to lists, and reads whole lists. Unlike Append, it leaves the appending to the store, so a request
+// ListAppend appends single elements to lists, and reads whole lists. Unlike appendWorkload, it leaves the appending to the store, so a request
 // that takes effect twice, or in another order at another member, stays visible. Elle's checks judge it.
 var ListAppend = Workload{
 	Name:     "list-append",

@@ -9,9 +9,9 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 )
 
-// Lock takes locks, holds them for a while, and releases them. With outlast, a holder keeps its lock until the leases of the waiting
+// lock takes locks, holds them for a while, and releases them. With outlast, a holder keeps its lock until the leases of the waiting
 // clients have ended. With persist, it does the same, and clients that give up waiting keep their leases.
-var Lock = Workload{
+var lock = Workload{
 	Name:   "lock",
 	Doc:    "clients acquire, hold, and release locks",
 	Prefix: "lock/",

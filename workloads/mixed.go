@@ -11,8 +11,8 @@ import (
 // Mixed runs all workloads that a correct store passes, with separate prefixes. Every second worker chooses each
 // operation from the open workloads. The others are divided among the closed ones, because those wait.
 var Mixed = combine("mixed", "all of the above but lock-set and list-append at once, on disjoint prefixes",
-	[]Workload{Register, KV, Append, WR, Bank, Set, Watch},
-	[]Workload{Lock, Lease, Discovery, Election, LockEtcdSet})
+	[]Workload{Register, KV, appendWorkload, wr, Bank, setWorkload, Watch},
+	[]Workload{lock, lease, discovery, election, LockEtcdSet})
 
 // combine makes one workload of several. The mix weights the open ones, and turns closed ones on or off.
 func combine(name, doc string, open, closed []Workload) Workload {

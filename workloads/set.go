@@ -9,13 +9,13 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Set adds elements to sets and reads them. No element may be lost, and no other element may appear.
+// setWorkload adds elements to sets and reads them. No element may be lost, and no other element may appear.
 //
 // One set is a list in a single key, "set/all". An addition requires that the key's mod revision is unchanged. After
 // setLength additions, the list continues in "set/all/1", and so on, because every addition writes the whole list. The
 // other set has one key per element, "set/e/<n>", added without a condition and read by ranges: usually the newest
 // setWindow elements, sometimes all.
-var Set = Workload{
+var setWorkload = Workload{
 	Name:   "set",
 	Doc:    "additions to a set in one key (guarded) and in many keys (unguarded)",
 	Prefix: "set/",

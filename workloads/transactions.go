@@ -9,12 +9,12 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Append reads lists and appends to them in transactions, as Elle defines it (Kingsbury and Alvaro, VLDB 2020). A list
+// appendWorkload reads lists and appends to them in transactions, as Elle defines it (Kingsbury and Alvaro, VLDB 2020). A list
 // shows the order of all earlier appends.
 //
 // A list consists of decimal numbers, separated by spaces. A transaction writes only if the mod revisions of the keys
 // that it writes are those that this worker last saw. Otherwise, it reads all of its keys.
-var Append = Workload{
+var appendWorkload = Workload{
 	Name:     "append",
 	Doc:      "transactions of reads and appends to lists",
 	Prefix:   "append/",
@@ -30,8 +30,8 @@ var Append = Workload{
 	},
 }
 
-// WR reads and writes registers in transactions, without conditions.
-var WR = Workload{
+// wr reads and writes registers in transactions, without conditions.
+var wr = Workload{
 	Name:     "wr",
 	Doc:      "transactions of reads and blind writes",
 	Prefix:   "wr/",

@@ -7,8 +7,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 )
 
-// WatchMany changes many keys. On every member, one stream has a watch of each key, like the watches of an etcd client.
-var WatchMany = Workload{
+// watchMany changes many keys. On every member, one stream has a watch of each key, like the watches of an etcd client.
+var watchMany = Workload{
 	Name:   "watch-many",
 	Doc:    "writes to many keys, each with its own watch; all watches on a member share one stream",
 	Traits: traits.Workload{SharedStream: true},

@@ -51,10 +51,10 @@ type Workload struct {
 
 // All lists the workloads.
 var All = []Workload{
-	Register, KV, Append, WR, Bank, Set, Watch, WatchMany, Lease, Discovery, Lock, LockSet, LockEtcdSet, Election, Kubernetes, Mixed, Auth, API, Edges,
+	Register, KV, appendWorkload, wr, Bank, setWorkload, Watch, watchMany, lease, discovery, lock, LockSet, LockEtcdSet, election, kubernetes, Mixed, Auth, API, Edges,
 	ListAppend,
-	Reads, SerializableReads, Puts, Ranges, TxnMixed, TxnPut, WatchLatency, LeaseKeepalive, STM,
-	Records, Pages, LeaseExpiry, WatchKeys, WatchGet,
+	Reads, SerializableReads, Puts, Ranges, TxnMixed, txnPut, watchLatency, LeaseKeepalive, STM,
+	Records, Pages, leaseExpiry, WatchKeys, WatchGet,
 }
 
 // MaxWorkers is the maximum number of workers of a run. Unique numbers count in steps of it.

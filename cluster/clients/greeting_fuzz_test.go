@@ -23,7 +23,7 @@ func FuzzGreeting(f *testing.F) {
 		switch err := c.greet(t.Context(), nil); {
 		case err != nil && len(err.Error()) > 1000:
 			t.Errorf("an error of %d bytes", len(err.Error()))
-		case err == nil && (c.offer.Type != "ready" || c.offer.Version != Version):
+		case err == nil && (c.offer.Type != "ready" || c.offer.Version != version):
 			t.Errorf("accepted: %+v", c.offer)
 		}
 	})

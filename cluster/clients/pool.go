@@ -91,7 +91,7 @@ func (p *Pool) newClient(node history.NodeID, way cluster.Way, level string) (*c
 	}
 	return &client{pool: p, name: fmt.Sprintf("client %d at %s", number, node), log: filepath.Join(p.Dir, fmt.Sprintf("%d.log", number)),
 		way: way, pending: map[int]*call{}, late: map[int]bool{},
-		target: Target{Type: "target", Version: Version, Node: node, Endpoint: way.Endpoint, URL: scheme + way.Endpoint,
+		target: Target{Type: "target", Version: version, Node: node, Endpoint: way.Endpoint, URL: scheme + way.Endpoint,
 			TimeoutMS: p.Timeout.Milliseconds(), TLS: way.TLS, Members: way.Members, Level: level, User: way.User, Password: way.Password,
 			Ports: way.Ports, Settings: way.Settings, Addresses: way.Addresses}}, nil
 }

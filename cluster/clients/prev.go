@@ -8,7 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// prevFeature in Offer.Supports says that answers to writes contain the pairs that were replaced.
+// prevFeature in offer.Supports says that answers to writes contain the pairs that were replaced.
 const prevFeature = "prev"
 
 // Dialler opens clients of a member.

@@ -26,8 +26,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
 
-// Version is the version of the protocol.
-const Version = 1
+// version is the version of the protocol.
+const version = 1
 
 // Program is a client program and how to start it.
 type Program struct {
@@ -56,8 +56,8 @@ type Program struct {
 	exitTimeout time.Duration // replaces the constant when a client is closed, for tests of programs that never exit
 }
 
-// Offer is a program's first line: what it supports.
-type Offer struct {
+// offer is a program's first line: what it supports.
+type offer struct {
 	Type    string `json:"type"` // "ready"
 	Version int    `json:"version"`
 	// Supports are the requests that the program can send, as history.Kind.Function names them, possibly "prev", and those
@@ -105,7 +105,7 @@ type process struct {
 	in, out pipe
 	// lines reads from out.
 	lines *bufio.Scanner
-	offer Offer
+	offer offer
 	// unwritten is the rest of a line for which in had no room. client.writing guards it.
 	unwritten []byte
 	// ending ends the processes that the program has started, after its own end.
@@ -192,8 +192,8 @@ func (c *process) greet(ctx context.Context, redactor secrets.Redactor) error {
 	if json.Unmarshal([]byte(line), &c.offer) != nil || c.offer.Type != "ready" {
 		return fmt.Errorf(`expected {"type":"ready",…}, got %s`, shorten(redactor.Redact(line)))
 	}
-	if c.offer.Version != Version {
-		return fmt.Errorf("it uses version %d of the protocol, expected %d", c.offer.Version, Version)
+	if c.offer.Version != version {
+		return fmt.Errorf("it uses version %d of the protocol, expected %d", c.offer.Version, version)
 	}
 	return c.out.SetReadDeadline(time.Time{})
 }
@@ -220,7 +220,7 @@ func (c *process) end(wait bool) (byItself bool) {
 // Check starts the program once to learn what it supports, and returns an error if a request that is needed is missing.
 func (p *Program) Check(ctx context.Context, needs []history.Kind) error {
 	if p.BuiltIn != nil {
-		return Offer{Supports: p.Supports}.lacks(needs)
+		return offer{Supports: p.Supports}.lacks(needs)
 	}
 	dir, err := os.MkdirTemp("", "whitewater-client-")
 	if err != nil {
@@ -238,7 +238,7 @@ func (p *Program) Check(ctx context.Context, needs []history.Kind) error {
 }
 
 // lacks returns an error that names the requests that are needed and not offered.
-func (o Offer) lacks(needs []history.Kind) error {
+func (o offer) lacks(needs []history.Kind) error {
 	var missing []string
 	for _, kind := range needs {
 		if !slices.Contains(o.Supports, kind.Function()) {

@@ -18,7 +18,7 @@ import (
 // the member that it is told, and sends that client's requests, several at a time, until the input ends. tellsPrev says that answers
 // to writes contain what was replaced.
 func Serve(in io.Reader, out io.Writer, supports []history.Kind, tellsPrev bool, open func(Target) (cluster.Client, error)) error {
-	offer := Offer{Type: "ready", Version: Version, Concurrent: true}
+	offer := offer{Type: "ready", Version: version, Concurrent: true}
 	for _, kind := range supports {
 		offer.Supports = append(offer.Supports, kind.Function())
 	}

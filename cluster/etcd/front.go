@@ -17,8 +17,8 @@ const (
 	tcpGateway = "gateway"    // passes on bytes
 )
 
-// Fronts lists the proxies that can stand between clients and members.
-var Fronts = []string{gRPCProxy, tcpGateway}
+// fronts lists the proxies that can stand between clients and members.
+var fronts = []string{gRPCProxy, tcpGateway}
 
 // front is the proxy in front of one member. It knows no other member, so an answer still comes from the member that the client
 // chose. It reaches the member over the clients' link, and clients reach it over a link of its own.

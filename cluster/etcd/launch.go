@@ -32,8 +32,8 @@ func powerCuts(ctx context.Context, l cluster.FileLog) (map[history.NodeID]*hist
 	return member.Disks(ctx, l.Log, l.Scratch, l.FileSystem, l.Seed, l.Since)
 }
 
-// Sizes are the possible numbers of members. An even number tolerates no more failures than one member less.
-var Sizes = []int{1, 2, 3, 4, 5, 6, 7, 8, 9}
+// sizes are the possible numbers of members. An even number tolerates no more failures than one member less.
+var sizes = []int{1, 2, 3, 4, 5, 6, 7, 8, 9}
 
 // launches limits the attempts to find free ports.
 const launches = 5
@@ -105,14 +105,14 @@ func Launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 
 func defaults(spec cluster.Spec) (cluster.Spec, error) {
 	spec.Nodes = cmp.Or(spec.Nodes, 3)
-	if !slices.Contains(Sizes, spec.Nodes) {
-		return spec, fmt.Errorf("launch: expected 1 to %d nodes, got %d", slices.Max(Sizes), spec.Nodes)
+	if !slices.Contains(sizes, spec.Nodes) {
+		return spec, fmt.Errorf("launch: expected 1 to %d nodes, got %d", slices.Max(sizes), spec.Nodes)
 	}
-	if spec.Front != "" && !slices.Contains(Fronts, spec.Front) {
-		return spec, fmt.Errorf("launch: unknown proxy %q; allowed: %s", spec.Front, strings.Join(Fronts, ", "))
+	if spec.Front != "" && !slices.Contains(fronts, spec.Front) {
+		return spec, fmt.Errorf("launch: unknown proxy %q; allowed: %s", spec.Front, strings.Join(fronts, ", "))
 	}
-	if spec.AuthToken != "" && !slices.Contains(Tokens, spec.AuthToken) {
-		return spec, fmt.Errorf("launch: unknown token type %q; allowed: %s", spec.AuthToken, strings.Join(Tokens, ", "))
+	if spec.AuthToken != "" && !slices.Contains(tokens, spec.AuthToken) {
+		return spec, fmt.Errorf("launch: unknown token type %q; allowed: %s", spec.AuthToken, strings.Join(tokens, ", "))
 	}
 	spec = vary(spec)
 	spec.Heartbeat = cmp.Or(spec.Heartbeat, 100*time.Millisecond)

@@ -140,8 +140,8 @@ func (s *Source) enoughVoters() error {
 			voters, given, strings.Join(missing, " and "), orSnapshot)
 	case given <= voters/2:
 		return fmt.Errorf("its cluster has no quorum, because only %d of its %d voting members ever started; %s", given, voters, orSnapshot)
-	case given > slices.Max(Sizes):
-		return fmt.Errorf("its cluster has %d voting members, and at most %d can run here; %s", given, slices.Max(Sizes), orSnapshot)
+	case given > slices.Max(sizes):
+		return fmt.Errorf("its cluster has %d voting members, and at most %d can run here; %s", given, slices.Max(sizes), orSnapshot)
 	}
 	return nil
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
-// Tokens lists the kinds of tokens.
-var Tokens = []string{"simple", "jwt"}
+// tokens lists the kinds of tokens.
+var tokens = []string{"simple", "jwt"}
 
 // The files with the keys that sign and verify JSON Web Tokens, in the folder of the members' folders.
 const tokenKey, publicTokenKey = "token-key.pem", "token-public-key.pem"

@@ -76,7 +76,7 @@ func ForHunt(store *target.Store, w workloads.Workload) (workloads.Workload, cap
 			w.Params.Mix = mix
 		}
 	}
-	subject := OfWorkload(&w, slices.Concat(w.Sends(nil), w.Preload))
+	subject := ofWorkload(&w, slices.Concat(w.Sends(nil), w.Preload))
 	if w.Traits.SharedStream { // a stream for each watch would take most of a hunt's time
 		subject.Requires = append(subject.Requires, capability.OfFeature(capability.SharedStreams))
 	}
@@ -98,7 +98,7 @@ func Gaps(store *target.Store) (gaps []Gap) {
 	if store.Described != nil {
 		client = func(request, _ string) string {
 			if request == cluster.AskWatch {
-				return NeedsProgram
+				return needsProgram
 			}
 			return "the target file needs " + request
 		}
@@ -139,5 +139,5 @@ func Gaps(store *target.Store) (gaps []Gap) {
 	return gaps
 }
 
-// NeedsProgram says what turns on a feature that no built-in client has.
-const NeedsProgram = "a target file can't describe that; it requires a client program (docs/CLIENTS.md)"
+// needsProgram says what turns on a feature that no built-in client has.
+const needsProgram = "a target file can't describe that; it requires a client program (docs/CLIENTS.md)"

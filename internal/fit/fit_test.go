@@ -28,7 +28,7 @@ func TestFitMix(t *testing.T) {
 		s := scenarios.Default()
 		s.Target.Name, s.Load.Workloads, s.Load.Mix = c.target, []string{c.workload}, c.mix
 		fitted, left := UsualMix(s, c.supports)
-		needs, err := Needs(s)
+		needs, err := needs(s)
 		if got := fmt.Sprint(left, " ", needs); got != c.want || err != nil || left != nil && (fitted.Load.Mix["cas"] > 0 || s.Load.Mix != nil) {
 			t.Errorf("%+v: got %s with the mix %v, %v", c, got, fitted.Load.Mix, err)
 		}

@@ -22,7 +22,7 @@ func Handshake(ctx context.Context, s *scenarios.Scenario, store *target.Store, 
 	if store != nil {
 		probes, storeSecrets = []history.Kind{history.Get, history.Put}, store.AllSecrets()
 	}
-	needs, err := Needs(s, probes...)
+	needs, err := needs(s, probes...)
 	if err != nil {
 		return err
 	}
@@ -32,7 +32,7 @@ func Handshake(ctx context.Context, s *scenarios.Scenario, store *target.Store, 
 		return err
 	}
 	if store != nil {
-		if unfit := Unfit(s, store, client); unfit != nil { // another mix wouldn't help then
+		if unfit := unfit(s, store, client); unfit != nil { // another mix wouldn't help then
 			return unfit
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// Needs are the requests that a client program must support to send a scenario's load, and more, each once. They don't include the
+// needs are the requests that a client program must support to send a scenario's load, and more, each once. They don't include the
 // optional operations that UsualMix would leave out.
-func Needs(s *scenarios.Scenario, more ...history.Kind) ([]history.Kind, error) {
+func needs(s *scenarios.Scenario, more ...history.Kind) ([]history.Kind, error) {
 	lines, err := history.ParseLines(s.Load.Requests)
 	if err != nil {
 		return nil, fmt.Errorf("load.requests: %w", err)

@@ -54,8 +54,8 @@ func ofVariant(f *nemesis.Fault, step nemesis.Step, inNamespaces bool) []capabil
 	return []capability.Subject{variant}
 }
 
-// OfWorkload returns what a workload requires if it sends some kinds of requests.
-func OfWorkload(w *workloads.Workload, sends []history.Kind) capability.Subject {
+// ofWorkload returns what a workload requires if it sends some kinds of requests.
+func ofWorkload(w *workloads.Workload, sends []history.Kind) capability.Subject {
 	var features []string
 	if w.Traits.DrawsCalls {
 		features = append(features, capability.AnyCall)

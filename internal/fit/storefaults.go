@@ -36,8 +36,8 @@ func Unasked(store *target.Store, fault string) error {
 	return nil
 }
 
-// Unfit returns why a client program that was checked can't open a scenario's watches or carry out its faults, or nil.
-func Unfit(s *scenarios.Scenario, store *target.Store, client *clients.Program) error {
+// unfit returns why a client program that was checked can't open a scenario's watches or carry out its faults, or nil.
+func unfit(s *scenarios.Scenario, store *target.Store, client *clients.Program) error {
 	greeted := *store
 	greeted.Supports = append([]string{}, client.Supports...)
 	subjects := Subjects(s, store, func(string) capability.Demand { return capability.Required })

@@ -78,7 +78,7 @@ func loadSubjects(s *scenarios.Scenario) (all []capability.Subject) {
 	s, _ = UsualMix(s, nil)
 	for _, name := range Running(s.Load) {
 		if w, err := workloads.Find(name); err == nil {
-			all = append(all, OfWorkload(&w, sendsOf(s, w)))
+			all = append(all, ofWorkload(&w, sendsOf(s, w)))
 		}
 	}
 	return all

@@ -81,7 +81,7 @@ func (e *eval) request(req *history.Request, res *history.Result) {
 		}
 		e.put(&whole, res)
 	case history.Delete:
-		Scan(e.view, req.Key, req.End, func(kv history.KV) bool {
+		scan(e.view, req.Key, req.End, func(kv history.KV) bool {
 			res.Prev = append(res.Prev, kv)
 			return true
 		})
@@ -210,7 +210,7 @@ func Read(v View, req *history.Request, res *history.Result) {
 }
 
 func readArranged(v View, req *history.Request, res *history.Result) {
-	Scan(v, req.Key, req.End, func(kv history.KV) bool {
+	scan(v, req.Key, req.End, func(kv history.KV) bool {
 		res.KVs = append(res.KVs, kv)
 		return true
 	})
@@ -262,8 +262,8 @@ func show(req *history.Request, res *history.Result, kv history.KV) {
 	}
 }
 
-// Scan is View.Scan, but a single key is looked up.
-func Scan(v View, key, end string, each func(history.KV) bool) {
+// scan is View.Scan, but a single key is looked up.
+func scan(v View, key, end string, each func(history.KV) bool) {
 	if end != "" {
 		v.Scan(key, end, each)
 	} else if kv, ok := v.Get(key); ok {

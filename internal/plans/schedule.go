@@ -88,7 +88,7 @@ func withVariants(s *scenarios.Scenario, drawn nemesis.Schedule) (steps nemesis.
 // the random faults, and replaces sites with their members.
 func ExactSchedule(s *scenarios.Scenario) (steps nemesis.Schedule) {
 	for _, at := range s.Faults.At {
-		steps = append(steps, Geography(s.Sites).steps(ScheduledAs(at))...)
+		steps = append(steps, Geography(s.Sites).steps(scheduledAs(at))...)
 	}
 	return append(inRounds(steps, s.Faults.Repeat), stormOf(s)...)
 }
@@ -122,8 +122,8 @@ func StepOf(s nemesis.Step) scenarios.Step {
 	}
 }
 
-// ScheduledAs is the inverse of StepOf.
-func ScheduledAs(s scenarios.Step) nemesis.Step {
+// scheduledAs is the inverse of StepOf.
+func scheduledAs(s scenarios.Step) nemesis.Step {
 	return nemesis.Step{
 		At: s.T, For: s.For, Fault: s.Do, Target: nemesis.Target(s.Target), Shape: s.Shape, On: s.On, Command: s.Command,
 		KeepsLoad: !s.Provoke && !s.Storm, Storm: s.Storm, Stays: s.Stays, Via: nemesis.Target(s.Via),

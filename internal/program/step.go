@@ -49,7 +49,7 @@ const (
 
 // The limits of a program.
 const (
-	MostSteps   = 10_000
+	mostSteps   = 10_000
 	longestWait = time.Hour
 )
 
@@ -172,8 +172,8 @@ func ParseAll(lines []string, members int) (steps []Step, err error) {
 		length += 1 + s.Wish.Steps
 		switch {
 		case err != nil:
-		case length > MostSteps:
-			err = fmt.Errorf("a program can have at most %d steps", MostSteps)
+		case length > mostSteps:
+			err = fmt.Errorf("a program can have at most %d steps", mostSteps)
 		case s.Node != "" && s.Node != All && int(s.Node[1]-'0') > members:
 			err = fmt.Errorf("the cluster has no member %s; its last one is n%d", s.Node, members)
 		case LifeOf(s.Verb).Least > members:
@@ -209,8 +209,8 @@ func parseWish(words []string) (w Wish, err error) {
 	if len(words) == 0 {
 		return w, errors.New(form)
 	}
-	if w.Steps, err = strconv.Atoi(words[0]); err != nil || w.Steps < 1 || w.Steps >= MostSteps {
-		return Wish{}, fmt.Errorf("draw %s: expected a number of steps from 1 to %d", words[0], MostSteps-1)
+	if w.Steps, err = strconv.Atoi(words[0]); err != nil || w.Steps < 1 || w.Steps >= mostSteps {
+		return Wish{}, fmt.Errorf("draw %s: expected a number of steps from 1 to %d", words[0], mostSteps-1)
 	}
 	var list *[]string
 	for _, word := range words[1:] {

@@ -89,7 +89,7 @@ func (c *Checked) note(format string, args ...any) {
 }
 
 // Check returns the scenario that a request asks for, or why it can't run. To find out what a store provides, it may start a client
-// program, or run a traced server briefly. With simulation.ErrImpossible or a Refusal, it still returns the scenario.
+// program, or run a traced server briefly. With simulation.ErrImpossible or a refusal, it still returns the scenario.
 func (r *Runner) Check(ctx context.Context, req Request) (*Checked, error) {
 	s, err := scenarios.Default(), error(nil)
 	if req.Name != "" {

@@ -137,7 +137,7 @@ func (m findingMode) String() string {
 
 // inOneLine returns the reason for a fallback.
 func inOneLine(obstacle error) string {
-	if refusal, refused := errors.AsType[*Refusal](obstacle); refused {
+	if refusal, refused := errors.AsType[*refusal](obstacle); refused {
 		return "this machine lacks " + strings.Join(capability.Lines(refusal.Gaps.Entries()), " · ")
 	}
 	return strings.Join(strings.Fields(obstacle.Error()), " ")
@@ -145,7 +145,7 @@ func inOneLine(obstacle error) string {
 
 // blamesMachine reports whether an error says that this machine is in the way, and not the file or its caller.
 func blamesMachine(err error) bool {
-	if refusal, refused := errors.AsType[*Refusal](err); refused && refusal.Gaps.Inconclusive() { // a failed probe is no reason to test less
+	if refusal, refused := errors.AsType[*refusal](err); refused && refusal.Gaps.Inconclusive() { // a failed probe is no reason to test less
 		return false
 	}
 	coded, ok := errors.AsType[*campaign.Error](err)

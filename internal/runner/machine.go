@@ -15,8 +15,8 @@ import (
 // SkipProbes lets tests that launch no real members assume a machine that allows everything. Otherwise, it is false.
 var SkipProbes bool
 
-// ThisMachine declares what this machine provides in real time, and what it has for simulations, by probing it.
-func ThisMachine(r capability.Requirement) *capability.Lack {
+// thisMachine declares what this machine provides in real time, and what it has for simulations, by probing it.
+func thisMachine(r capability.Requirement) *capability.Lack {
 	probe := probes.Of(r)
 	if f, err := nemesis.Find(r.Name); r.Kind == capability.Permission && err == nil {
 		probe = f.CanHere
@@ -48,7 +48,7 @@ func FaultsHere() (possible, impossible []string) {
 
 // onThisMachine returns the gaps that some subjects have on this machine.
 func onThisMachine(subjects ...capability.Subject) capability.Gaps {
-	return capability.Match(subjects, capability.Fill(capability.Machine, ThisMachine, subjects))
+	return capability.Match(subjects, capability.Fill(capability.Machine, thisMachine, subjects))
 }
 
 // everySubject returns all that a worker's machine may be asked for in real time.
@@ -70,7 +70,7 @@ func (r *Runner) machine(ctx context.Context, s *scenarios.Scenario, store *targ
 	case r.UsesWorkers || r.site().Remote || store == nil && !traits.Of(s.Target.Name).Has(traits.Processes):
 		return nil
 	}
-	return ThisMachine
+	return thisMachine
 }
 
 // simulatedMachine declares what this machine provides for a simulation. To find out about disks, it may run a traced server briefly.
@@ -78,7 +78,7 @@ func (r *Runner) simulatedMachine(ctx context.Context, s *scenarios.Scenario) ca
 	return func(needed capability.Requirement) *capability.Lack {
 		switch needed {
 		case capability.OfFeature(capability.Toolchain), capability.OfFeature(capability.Tracing):
-			return ThisMachine(needed)
+			return thisMachine(needed)
 		case capability.OfLever(capability.Disks), capability.OfFeature(capability.PowerCuts):
 			if cfg, err := r.Simulation(s); err == nil && !SkipProbes { // otherwise, the run reports that error
 				return capability.LackOf(r.Simulator.DiskObstacle(ctx, cfg))

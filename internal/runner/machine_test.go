@@ -85,7 +85,7 @@ func TestWorkersDecideWhatIsPossible(t *testing.T) {
 	if len(checked.Untested.About(capability.Fault, "clock")) == 0 || len(checked.Untested.About(capability.Fault, "disk")) > 0 {
 		t.Errorf("untested: %v", checked.Untested)
 	}
-	if capability.Fill(capability.Machine, ThisMachine, everySubject()).Lacks(capability.OfLever(capability.Disks)) == nil {
+	if capability.Fill(capability.Machine, thisMachine, everySubject()).Lacks(capability.OfLever(capability.Disks)) == nil {
 		t.Error("a worker in this program wouldn't report that it has no disks")
 	}
 }

@@ -41,7 +41,7 @@ func (r *Runner) Cells(ctx context.Context, m *scenarios.Matrix, like Request) (
 		}
 		checked, err := r.Check(ctx, req)
 		result := CheckedCell{Checked: checked}
-		refusal, refused := errors.AsType[*Refusal](err)
+		refusal, refused := errors.AsType[*refusal](err)
 		switch {
 		case err != nil && own.IsFinding(): // without it, the matrix would pass on a store that still has the bug
 			return nil, fmt.Errorf("matrix %s: the finding %s can't be skipped, and only `whitewater run` falls back to another mode: %w", like.Name, cell.File, err)

@@ -44,7 +44,7 @@ func TestPolicy(t *testing.T) {
 		r.Drivers, r.Site = append(r.Drivers, memkv.Driver), func() Site { return c.site }
 		checked, err := r.Check(t.Context(), c.req)
 		got := fmt.Sprint(err)
-		switch _, refused := errors.AsType[*Refusal](err); {
+		switch _, refused := errors.AsType[*refusal](err); {
 		case refused && strings.Contains(got, c.fault):
 			got = "rejected"
 		case err != nil:

@@ -13,15 +13,15 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// Refusal is the error of a run or a hunt that is rejected because of some gaps.
-type Refusal struct {
+// refusal is the error of a run or a hunt that is rejected because of some gaps.
+type refusal struct {
 	Gaps capability.Gaps
 	hint string
 }
 
-// Refuse returns a Refusal with its exit code. That is ENVIRONMENT if the same command would work on other machines. hint may be "".
+// Refuse returns a refusal with its exit code. That is ENVIRONMENT if the same command would work on other machines. hint may be "".
 func Refuse(gaps capability.Gaps, hint string) error {
-	refusal := &Refusal{gaps, hint}
+	refusal := &refusal{gaps, hint}
 	if len(refusal.definite()) > 0 || len(gaps.From(capability.Place, capability.Machine)) == 0 {
 		return failure.Usage(refusal)
 	}
@@ -29,19 +29,19 @@ func Refuse(gaps capability.Gaps, hint string) error {
 }
 
 // definite returns the gaps that reject the run on any machine.
-func (r *Refusal) definite() capability.Gaps {
+func (r *refusal) definite() capability.Gaps {
 	return r.Gaps.Where(func(gap capability.Gap) bool {
 		return gap.Rejects() && gap.Provider != capability.Place && gap.Provider != capability.Machine
 	})
 }
 
 // isCircumstantial reports whether the same scenario would run on other machines, or in the other kind of time.
-func (r *Refusal) isCircumstantial() bool {
+func (r *refusal) isCircumstantial() bool {
 	ofScenario := r.definite().From(capability.Store, capability.Settings, capability.Size)
 	return len(ofScenario) == 0 && !r.Gaps.Inconclusive() && len(r.Gaps.From(capability.Time, capability.Place, capability.Machine)) > 0
 }
 
-func (r *Refusal) Error() string {
+func (r *refusal) Error() string {
 	text := "none of the scenario's faults is possible:\n   " + strings.Join(fit.Omissions(r.Gaps), "\n   ")
 	switch definite, ofMachine := r.definite(), r.Gaps.From(capability.Machine); {
 	case len(definite) > 0:
@@ -58,7 +58,7 @@ func (r *Refusal) Error() string {
 }
 
 // Is makes the refusal of a fault that can't be simulated a simulation.ErrImpossible.
-func (r *Refusal) Is(target error) bool {
+func (r *refusal) Is(target error) bool {
 	return target == simulation.ErrImpossible && len(r.Gaps.From(capability.Time)) > 0
 }
 

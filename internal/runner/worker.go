@@ -94,7 +94,7 @@ func (w *worker) answer(asked []byte) []byte {
 	}
 	var missing []capability.Missing
 	if w.limit == nil {
-		missing = capability.Fill(capability.Machine, ThisMachine, everySubject()).Missing
+		missing = capability.Fill(capability.Machine, thisMachine, everySubject()).Missing
 		w.limit, w.stop = capacity.Watch(workerRuns, q.Most)
 	}
 	usage, _ := procs.ReadUsage()

@@ -24,8 +24,8 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// LogFile has what the harness inside wrote to stderr. A run only has it if that is anything.
-const LogFile = "simulation.log"
+// logFile has what the harness inside wrote to stderr. A run only has it if that is anything.
+const logFile = "simulation.log"
 
 // epoch is when every simulation begins.
 var epoch = time.Unix(wire.Epoch, 0).UTC()
@@ -76,7 +76,7 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 		f.allowance = p.tracing.memory
 	}
 	proc, input, news, err := procs.StartWithPipes(procs.Command{
-		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(LogFile), Own: run.Own,
+		Name: "the simulation", Path: p.programs[harnessName].path, Dir: stage, Log: run.File(logFile), Own: run.Own,
 		Env: append([]string{"TMPDIR=" + inside.Temp}, simulated.RuntimeEnv...),
 	})
 	if err != nil {
@@ -101,7 +101,7 @@ func (f *follower) run(ctx context.Context, p *prepared, stage string, run *stor
 	err = errors.Join(err, haltErr)
 	said := proc.Tail(1 << 20)
 	if len(said) == 0 {
-		os.Remove(run.File(LogFile))
+		os.Remove(run.File(logFile))
 	}
 	if f.problem != nil {
 		return errorOf(f.problem)

@@ -112,7 +112,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 
 func (p *prepared) checkSchedule(s *scenarios.Scenario) error {
 	for _, step := range p.schedule {
-		if err := CheckFault(step.Fault); err != nil {
+		if err := checkFault(step.Fault); err != nil {
 			return err
 		}
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// RecordFile is the file of a simulated run that names everything that its history depends on.
-const RecordFile = "simulation.json"
+// recordFile is the file of a simulated run that names everything that its history depends on.
+const recordFile = "simulation.json"
 
 // record is that file's content.
 type record struct {
@@ -58,22 +58,22 @@ func (p *prepared) describe(run *store.Run, cfg Config) error {
 			return err
 		}
 	}
-	return jsonfile.Write(run.Write, RecordFile, p.record())
+	return jsonfile.Write(run.Write, recordFile, p.record())
 }
 
 // Simulated reports whether a stored run was simulated.
 func Simulated(run *store.Run) bool {
-	_, err := os.Stat(run.File(RecordFile))
+	_, err := os.Stat(run.File(recordFile))
 	return !run.Bare() && err == nil
 }
 
 func readRecord(stored *store.Run) (was record, err error) {
-	data, err := stored.Read(RecordFile)
+	data, err := stored.Read(recordFile)
 	if err == nil {
 		err = json.Unmarshal(data, &was)
 	}
 	if err != nil {
-		return was, fmt.Errorf("read %s: %w", stored.File(RecordFile), err)
+		return was, fmt.Errorf("read %s: %w", stored.File(recordFile), err)
 	}
 	return was, nil
 }

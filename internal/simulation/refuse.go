@@ -31,7 +31,7 @@ func Check(s *scenarios.Scenario, store *target.Store) error {
 		return impossible("data from target.from or load.fill", "simulated disks start empty")
 	}
 	for _, name := range s.Faults.Names() {
-		if err := CheckFault(name); err != nil {
+		if err := checkFault(name); err != nil {
 			return err
 		}
 	}
@@ -63,8 +63,8 @@ func checkPlatform(system, processor string) error {
 	return nil
 }
 
-// CheckFault returns why a fault can't be simulated, or nil.
-func CheckFault(name string) error {
+// checkFault returns why a fault can't be simulated, or nil.
+func checkFault(name string) error {
 	f, err := nemesis.Find(name)
 	if err == nil && f.NotSimulated != "" {
 		return impossible("the "+name+" fault", f.NotSimulated)

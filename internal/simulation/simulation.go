@@ -94,7 +94,7 @@ func (s *Simulator) Run(ctx context.Context, cfg Config) (*harness.Recorded, err
 		return nil, fmt.Errorf("read the simulated run: %w", err)
 	}
 	if p.tracing != nil {
-		err = jsonfile.Write(run.Write, RecordFile, p.record()) // it now has the files that were read
+		err = jsonfile.Write(run.Write, recordFile, p.record()) // it now has the files that were read
 		if p.tracing.inexact != "" && p.tracing.report.Problem == "" {
 			p.warn("replays won't be exact: %s", p.tracing.inexact)
 		}

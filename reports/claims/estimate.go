@@ -117,7 +117,7 @@ func longestLull(flow latency.Flow, counts []float64) (longest int) {
 
 // tooShort makes a claim inconclusive whose phase is too short to say how much it varies.
 func (j *Judged) tooShort(seconds int) bool {
-	if seconds >= Block {
+	if seconds >= block {
 		return false
 	}
 	j.lackSeconds("only %d s were measured in %s", seconds, j.place())
@@ -145,8 +145,8 @@ func (j *Judged) longer(s sample, statistic func(sample) float64) {
 	}
 	standardError := reach / work.Student(batches-1)
 	distance = max(distance, standardError) // a value that is closer than that is probably so by chance
-	enough := seconds + Block
-	for ; enough-seconds < int(time.Hour.Seconds()); enough += Block {
+	enough := seconds + block
+	for ; enough-seconds < int(time.Hour.Seconds()); enough += block {
 		expected := standardError * work.Student(parts(enough)-1) * math.Sqrt(float64(seconds)/float64(enough))
 		if margin*expected <= distance {
 			break
@@ -158,12 +158,12 @@ func (j *Judged) longer(s sample, statistic func(sample) float64) {
 // wait advises to run for so many seconds more of the claim's phase: of the run, it takes more, in the same measure as
 // the phase is a part of it. More than an hour is not advised.
 func (j *Judged) wait(seconds float64) {
-	seconds = max(seconds, Block) / j.part
+	seconds = max(seconds, block) / j.part
 	if math.IsNaN(seconds) || seconds > time.Hour.Seconds() {
 		j.Longer = time.Hour
 		return
 	}
-	j.Longer = time.Duration(math.Ceil(seconds/Block)*Block) * time.Second
+	j.Longer = time.Duration(math.Ceil(seconds/block)*block) * time.Second
 }
 
 // trimInterval takes off an interval what can't be: a share above 100 %, and the upper end of an undecided latency if that is longer

@@ -15,8 +15,8 @@ import (
 // the Analysis of Simulation Output"). Single seconds must not be taken for independent ones, because those of a stall or
 // a compaction resemble one another; parts that are longer than such an episode differ as much as two runs would.
 const (
-	Confidence = .95
-	Block      = 5 // seconds of a phase, at least, before it is cut into parts and judged
+	confidence = .95
+	block      = 5 // seconds of a phase, at least, before it is cut into parts and judged
 
 	twoParts  = 20 // seconds: a shorter phase has two parts
 	partAtMin = 30 // seconds in each of more than three parts

@@ -123,7 +123,7 @@ type Facts struct {
 
 // Judge judges a claim. The same facts give the same verdict.
 func Judge(c Claim, f Facts) Judged {
-	j := Judged{Claim: c, Value: math.NaN(), Lo: math.NaN(), Hi: math.NaN(), Confidence: Confidence, part: 1}
+	j := Judged{Claim: c, Value: math.NaN(), Lo: math.NaN(), Hi: math.NaN(), Confidence: confidence, part: 1}
 	whole := f
 	f = c.narrow(f)
 	if span := f.Recording.Span(c.Phase); span > 0 {

@@ -82,7 +82,7 @@ func (j *Judged) centerOn(figure float64) {
 // surely is a lower quantile of which the value is hardly ever above the true q-quantile, however unequal a phase's parts
 // are: a share of 1-q is seen twenty times too large in one run of twenty at most (Markov's inequality). So a single long
 // stall is enough to miss a claim by far.
-func surely(q float64) float64 { return max(0, 1-(1-q)/(1-Confidence)) }
+func surely(q float64) float64 { return max(0, 1-(1-q)/(1-confidence)) }
 
 // served is the share of the operations that were answered.
 func (j *Judged) served(r *latency.Recording) float64 {
@@ -141,7 +141,7 @@ func (j *Judged) rate(f Facts) {
 	if r.Open && !j.Holds(j.Value) {
 		j.explainMissedRate(f)
 	}
-	if j.straddles() && len(s) >= Block && j.neverReached(r) {
+	if j.straddles() && len(s) >= block && j.neverReached(r) {
 		j.restOn(bounds.Exactly(j.Value))
 	}
 	if !j.Holds(j.Lo) || !j.Holds(j.Hi) {

@@ -79,7 +79,7 @@ func (j *Judged) acceptPlannedRate(f Facts) {
 	}
 	flow := f.Recording.Flow(j.Op, j.Phase)
 	whole := flow.Whole()
-	longEnough := j.observed || whole.Seconds >= Block
+	longEnough := j.observed || whole.Seconds >= block
 	// The backlog may differ between the start and the end, but not by more than chance explains.
 	if longEnough && whole.Growth() <= min(flow.Noise+paceTolerance*whole.Due, doubtfulShare*whole.Due) {
 		j.Why = "kept up with the planned " + j.Show(held.Value)
@@ -96,7 +96,7 @@ func (j *Judged) measureByBacklog(f Facts) {
 	r := f.Recording
 	flow := r.Flow(latency.All, latency.All)
 	worst := flow.Trend()
-	if worst.Due == 0 || len(flow.Seconds) < Block {
+	if worst.Due == 0 || len(flow.Seconds) < block {
 		return
 	}
 	// The trend misses an outage in the first or last seconds. The whole flow has that, apart from what was rightly in flight at its end.

@@ -72,7 +72,7 @@ func (j *Judged) share(f Facts, withUnsent bool, outcomes ...history.Outcome) {
 // least the score interval of a Poisson count. And a single burst is enough to miss a claim by far; see surely.
 func (j *Judged) boundShare(events float64) {
 	if j.final {
-		j.Lo = max(j.Lo, j.Value*(1-Confidence))
+		j.Lo = max(j.Lo, j.Value*(1-confidence))
 	}
 	center, margin := events+2, 2*math.Sqrt(events+1)
 	j.Lo, j.Hi = min(j.Lo, (center-margin)/float64(j.N)), max(j.Hi, (center+margin)/float64(j.N))

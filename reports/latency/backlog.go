@@ -28,7 +28,7 @@ func (r *Recording) Flow(op, phase string) Flow {
 	took := NewHistogram() // in the first quarter, before queues have had much time to grow
 	for s := range r.chosen(every) {
 		if len(f.Seconds) > 0 && s.Second <= f.Seconds[len(f.Seconds)/4] && s.Outcome != history.Fail {
-			took.MergeSlice(s, Send)
+			took.mergeSlice(s, Send)
 		}
 		sent[s.Second] += float64(s.Count)
 		if s.Outcome != history.OK {

@@ -37,8 +37,8 @@ func (f Face) String() string {
 	return "due"
 }
 
-// Origin is how reports name the moment, after "from".
-func (f Face) Origin() string {
+// origin is how reports name the moment, after "from".
+func (f Face) origin() string {
 	if f == Send {
 		return "sending"
 	}
@@ -154,7 +154,7 @@ func (f Filter) Match(s *Slice) bool {
 func (r *Recording) Total(f Filter, face Face) *Histogram {
 	total := NewHistogram()
 	for s := range r.chosen(f) {
-		total.MergeSlice(s, face)
+		total.mergeSlice(s, face)
 	}
 	return total
 }
@@ -367,8 +367,8 @@ func (s Slice) rank() int {
 	return 0
 }
 
-// MergeSlice adds a slice's durations, read from one face.
-func (h *Histogram) MergeSlice(s *Slice, face Face) {
+// mergeSlice adds a slice's durations, read from one face.
+func (h *Histogram) mergeSlice(s *Slice, face Face) {
 	if s.faces[face] == "" {
 		return
 	}

@@ -26,7 +26,7 @@ func (r *Recording) LowerBounds(face Face, quantiles ...float64) [][]bool {
 		h := NewHistogram()
 		for i := range step {
 			if step[i].Outcome != history.Fail {
-				h.MergeSlice(&step[i], face)
+				h.mergeSlice(&step[i], face)
 			}
 		}
 		for i, q := range quantiles {

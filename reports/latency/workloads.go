@@ -38,8 +38,8 @@ func (w Window) pacedPart() Window {
 	return w
 }
 
-// Includes reports whether a window has the operations that a workload has sent, whatever their time and member.
-func (w Window) Includes(meta *history.Meta, number history.WorkloadNumber) bool {
+// includes reports whether a window has the operations that a workload has sent, whatever their time and member.
+func (w Window) includes(meta *history.Meta, number history.WorkloadNumber) bool {
 	sender := meta.WorkloadOf(&history.Op{Workload: number})
 	switch {
 	case w.paced:
@@ -57,7 +57,7 @@ type workloadSet [256]bool
 
 func (w Window) workloads(meta *history.Meta) (set workloadSet) {
 	for number := range set {
-		set[number] = w.Includes(meta, history.WorkloadNumber(number))
+		set[number] = w.includes(meta, history.WorkloadNumber(number))
 	}
 	return set
 }

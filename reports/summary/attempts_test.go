@@ -59,7 +59,7 @@ func TestAnAttemptCountsForItsMember(t *testing.T) {
 				return true
 			})
 			s := wantVerdict(t, h, "availability{n2} >= 80%", test.want)
-			if sent := s.ByMember()[1].Sent; sent != test.sent || s.Operations() != 3600 {
+			if sent := s.byMember()[1].Sent; sent != test.sent || s.Operations() != 3600 {
 				t.Errorf("n2 got %d attempts, want %d, and the load has %d operations", sent, test.sent, s.Operations())
 			}
 			wantVerdict(t, h, "availability{n3} >= 99%", claims.Met)

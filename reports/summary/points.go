@@ -8,8 +8,8 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// PointLimit bounds the points of each outcome: a chart of more is a smear, and the histograms have them all.
-const PointLimit = 500
+// pointLimit bounds the points of each outcome: a chart of more is a smear, and the histograms have them all.
+const pointLimit = 500
 
 // Point is one operation worth a mark of its own: one that failed, one whose effect is unknown, or one of the slowest.
 type Point struct {
@@ -34,24 +34,24 @@ func (t *pointTally) add(op *history.Op) {
 	case p.Outcome == history.Unknown:
 		t.unknown.add(p)
 	case p.Latency > t.slow || !t.full:
-		if t.slowest = append(t.slowest, p); len(t.slowest) == 4*PointLimit {
+		if t.slowest = append(t.slowest, p); len(t.slowest) == 4*pointLimit {
 			t.trim()
-			t.slow, t.full = t.slowest[PointLimit-1].Latency, true
+			t.slow, t.full = t.slowest[pointLimit-1].Latency, true
 		}
 	}
 }
 
 func (t *pointTally) trim() {
 	slices.SortFunc(t.slowest, func(a, b Point) int { return cmp.Or(cmp.Compare(b.Latency, a.Latency), cmp.Compare(a.At, b.At)) })
-	t.slowest = t.slowest[:min(PointLimit, len(t.slowest))]
+	t.slowest = t.slowest[:min(pointLimit, len(t.slowest))]
 }
 
 func (t *pointTally) points() []Point {
 	t.trim()
 	out := slices.Clone(t.slowest)
 	for _, all := range [][]Point{t.failed.kept, t.unknown.kept} {
-		for i := range min(PointLimit, len(all)) {
-			out = append(out, all[i*len(all)/min(PointLimit, len(all))])
+		for i := range min(pointLimit, len(all)) {
+			out = append(out, all[i*len(all)/min(pointLimit, len(all))])
 		}
 	}
 	slices.SortFunc(out, func(a, b Point) int { return cmp.Compare(a.At, b.At) })
@@ -65,7 +65,7 @@ type evenSample struct {
 	halvings int
 }
 
-const sampleLimit = 64 * PointLimit
+const sampleLimit = 64 * pointLimit
 
 func (s *evenSample) add(p Point) {
 	if s.seen%(1<<s.halvings) == 0 {

@@ -188,7 +188,7 @@ func (s *Summary) heldBackParts() (parts []string) {
 
 // unloaded returns the members to which the load sent nothing, although it sent something to others.
 func (s *Summary) unloaded() (nodes []history.NodeID) {
-	for _, m := range s.ByMember() {
+	for _, m := range s.byMember() {
 		if m.Sent == 0 {
 			nodes = append(nodes, m.Node)
 		}
@@ -196,8 +196,8 @@ func (s *Summary) unloaded() (nodes []history.NodeID) {
 	return nodes
 }
 
-// ByMember returns the latencies of each member, or nil if there aren't several to compare.
-func (s *Summary) ByMember() []latency.Member {
+// byMember returns the latencies of each member, or nil if there aren't several to compare.
+func (s *Summary) byMember() []latency.Member {
 	if !s.Timed() || len(s.Latency.Members) < 2 || !slices.ContainsFunc(s.Latency.Members, func(m latency.Member) bool { return m.Sent > 0 }) {
 		return nil
 	}
@@ -263,7 +263,7 @@ type ShareLine struct {
 	AtLeast bool    `json:"at_least,omitempty"` // unanswered operations make P99 a lower bound
 }
 
-// fillScope adds to verdict.json what Scope and ByMember say.
+// fillScope adds to verdict.json what Scope and byMember say.
 func (d *Document) fillScope(s *Summary) {
 	m := &s.Meta
 	d.Target.Origin, d.Target.Endpoints, d.Target.Simulated, d.Target.Sites = m.Origin, m.Endpoints, m.Simulated, m.Sites
@@ -279,10 +279,10 @@ func (d *Document) fillScope(s *Summary) {
 	if added := s.sent.added; added != (AddedLine{}) {
 		d.Added = &added
 	}
-	if len(s.ByMember()) > 0 {
+	if len(s.byMember()) > 0 {
 		d.ByMember = map[string]MemberLine{}
 	}
-	for _, member := range s.ByMember() {
+	for _, member := range s.byMember() {
 		d.ByMember[Clip(string(member.Node), 40)] = MemberLine{member.Sent, shareLine(member.Quiet), shareLine(member.Faulty)}
 	}
 }

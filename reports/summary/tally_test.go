@@ -67,7 +67,7 @@ func TestPointsOfManyFailures(t *testing.T) {
 		tally.add(&history.Op{Due: at, Result: history.Result{Outcome: history.Fail}})
 	}
 	points := tally.points()
-	if len(tally.failed.kept) >= sampleLimit || len(points) != PointLimit || points[PointLimit/2].At != n/2 {
-		t.Errorf("%d kept, %d points, the middle one at %d", len(tally.failed.kept), len(points), points[PointLimit/2].At)
+	if len(tally.failed.kept) >= sampleLimit || len(points) != pointLimit || points[pointLimit/2].At != n/2 {
+		t.Errorf("%d kept, %d points, the middle one at %d", len(tally.failed.kept), len(points), points[pointLimit/2].At)
 	}
 }

@@ -33,10 +33,10 @@ type Anomaly struct {
 	SVG   []byte   // of a cycle
 }
 
-// Levels are the isolation levels, the strongest first.
-var Levels = []string{"strict-serializable", "strong-session-serializable", "serializable", "snapshot-isolation", "read-committed", "read-uncommitted", "none"}
+// levelNames are the isolation levels, the strongest first.
+var levelNames = []string{"strict-serializable", "strong-session-serializable", "serializable", "snapshot-isolation", "read-committed", "read-uncommitted", "none"}
 
-// levels are the strongest isolation levels that allow each anomaly, as places in Levels (Adya 1999, and Elle's hierarchy).
+// levels are the strongest isolation levels that allow each anomaly, as places in levelNames (Adya 1999, and Elle's hierarchy).
 var levels = map[string]int{
 	broken.G2Item:  3,
 	broken.GSingle: 4, broken.GNonadjacent: 4, broken.LostUpdate: 4, broken.Internal: 4, broken.FutureRead: 4,
@@ -76,7 +76,7 @@ func CheckStream(ctx context.Context, s *history.Stream, limit time.Duration) (R
 	for name := range c.report.Counts {
 		worst = max(worst, level(name))
 	}
-	c.report.Keys, c.report.Edges, c.report.Level = len(c.keys), len(g.edges), Levels[worst]
+	c.report.Keys, c.report.Edges, c.report.Level = len(c.keys), len(g.edges), levelNames[worst]
 	slices.SortStableFunc(c.report.Anomalies, func(a, b Anomaly) int { return level(b.Name) - level(a.Name) })
 	return c.report, nil
 }

@@ -162,7 +162,7 @@ func TestMutations(t *testing.T) {
 					done++
 					if r := reportOn(h); len(r.Counts) == 0 {
 						t.Errorf("seed %d: nothing found", seed)
-					} else if len(r.Anomalies) == 0 || r.Level == Levels[0] {
+					} else if len(r.Anomalies) == 0 || r.Level == levelNames[0] {
 						t.Errorf("seed %d: %v without an example, or at %s", seed, r.Counts, r.Level)
 					}
 				}

@@ -18,7 +18,7 @@ func beMember() (code int) {
 	if len(os.Args) > 3 && os.Args[1] == "snapshot" && os.Args[2] == "restore" {
 		restoreMain(os.Args[3], os.Args[4:])
 	} else {
-		Main(os.Args)
+		etcdMain(os.Args)
 	}
 	return 0
 }
@@ -27,5 +27,5 @@ func beMember() (code int) {
 // calling it is optional.
 func MaybeMain() bool { return false }
 
-// Main is etcd's own main function. args are the program's name and etcd's flags. It usually ends the process itself.
-func Main(args []string) { etcdmain.Main(args) }
+// etcdMain is etcd's own main function. args are the program's name and etcd's flags. It usually ends the process itself.
+func etcdMain(args []string) { etcdmain.Main(args) }

@@ -53,8 +53,8 @@ type guess struct {
 	probeTasks     int // the processes of a member's status commands
 }
 
-// Minimum returns what the run can't do without.
-func (r Run) Minimum() budget.Amount {
+// minimum returns what the run can't do without.
+func (r Run) minimum() budget.Amount {
 	return r.total(guess{visited: 1, peerFiles: 2 * proxyFiles, programThreads: 1})
 }
 

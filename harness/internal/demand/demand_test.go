@@ -54,9 +54,9 @@ func TestAPoolStartsSmallerIfItMust(t *testing.T) {
 
 func TestAWorkloadsWatchesCount(t *testing.T) {
 	r := runWith(Multiplexed, 24, 24)
-	without := r.Minimum().Files
+	without := r.minimum().Files
 	r.Plan.Loads[0].Workload = workloads.Auth
-	if added := r.Minimum().Files - without; added != 27 {
+	if added := r.minimum().Files - without; added != 27 {
 		t.Errorf("three proxied watches at each of three members take %d files, want 27", added)
 	}
 }

@@ -20,7 +20,7 @@ func (r Run) Fit(limits budget.Limits) (warnings []string, err error) {
 			warnings = append(warnings, fmt.Sprintf("the load started with %d clients instead of %d, because %s is too low", clients, planned, exceeded.Setting))
 		}
 	}
-	if exceeded := limits.Exceeded(r.Minimum()); exceeded != nil {
+	if exceeded := limits.Exceeded(r.minimum()); exceeded != nil {
 		return nil, &cluster.EnvironmentError{
 			Doing: "check the machine's limits",
 			Err:   cmp.Or(limits.Exceeded(r.Expected()), exceeded), // the minimum would be poor advice

@@ -35,7 +35,7 @@ func TestALateAnswerOfAFormerLeaderBeginsNoReign(t *testing.T) {
 	var r Reigns
 	_, changed := r.Current()
 	for _, write := range []history.Op{{Node: "n1", Call: 1, Return: 2}, {Node: "n2", Call: 5, Return: 6}, {Node: "n1", Call: 3, Return: 7}, {Node: "n2", Call: 8, Return: 9}} {
-		r.SeeWrite(&write)
+		r.seeWrite(&write)
 	}
 	var m history.Meta
 	r.Describe(&m)

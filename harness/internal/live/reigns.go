@@ -45,8 +45,8 @@ func (r *Reigns) SeeStatus(s *history.Status) {
 	}
 }
 
-// SeeWrite takes a write that was acknowledged, in a store where only the leader does that. A former leader's answer may come late.
-func (r *Reigns) SeeWrite(op *history.Op) {
+// seeWrite takes a write that was acknowledged, in a store where only the leader does that. A former leader's answer may come late.
+func (r *Reigns) seeWrite(op *history.Op) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	node, late := op.Answerer(), op.Call < r.proof

@@ -162,7 +162,7 @@ func (s *Sender) Complete(req *history.Request, result *history.Result) {
 		s.run.Acknowledged.Add(1)
 	}
 	if c := s.run.Cluster; acknowledged && c.Serving != nil && slices.Contains(c.Nodes, s.Last.Answerer()) {
-		s.run.Reigns.SeeWrite(&s.Last)
+		s.run.Reigns.seeWrite(&s.Last)
 	}
 	if s.Last.Result.Outcome == history.Unknown {
 		s.Renew()

@@ -28,8 +28,8 @@ import (
 	"strings"
 )
 
-// Module is the path of this module, the start of all its imports.
-const Module = "github.com/whitewater-kv/whitewater/"
+// modulePrefix is the path of this module, the start of all its imports.
+const modulePrefix = "github.com/whitewater-kv/whitewater/"
 
 // Size limits. They only catch what has clearly outgrown its purpose: tighter ones are met with long lines, not with better code.
 const (
@@ -48,8 +48,8 @@ type source struct {
 	file      *ast.File
 }
 
-// Judge reads every Go file of a module and returns all violations of the rules, in order of their place.
-func Judge(tree fs.FS) ([]string, error) {
+// judge reads every Go file of a module and returns all violations of the rules, in order of their place.
+func judge(tree fs.FS) ([]string, error) {
 	sources, err := read(tree)
 	if err != nil {
 		return nil, err

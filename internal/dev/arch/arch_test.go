@@ -9,7 +9,7 @@ import (
 
 // The whole tree follows the rules.
 func TestTree(t *testing.T) {
-	found, err := Judge(os.DirFS("../../.."))
+	found, err := judge(os.DirFS("../../.."))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,15 +22,15 @@ func TestTree(t *testing.T) {
 func TestTeeth(t *testing.T) {
 	long := strings.Repeat("\t_ = 0\n", functionLines)
 	for _, c := range []struct{ name, file, text, want string }{
-		{"import up", "checker/x.go", `import "` + Module + `harness"`, "checker imports harness, which is not below it"},
-		{"a real driver in the harness", "harness/x.go", `import "` + Module + `cluster/etcd"`, "harness imports cluster/etcd, which is not below it"},
+		{"import up", "checker/x.go", `import "` + modulePrefix + `harness"`, "checker imports harness, which is not below it"},
+		{"a real driver in the harness", "harness/x.go", `import "` + modulePrefix + `cluster/etcd"`, "harness imports cluster/etcd, which is not below it"},
 		{"a checker with a server", "checker/x.go", `import "go.etcd.io/etcd/server/v3/wal"`, "only cluster/etcd/member may"},
 		{"a second door", "store/x.go", `import "go.yaml.in/yaml/v3"`, "only scenarios, internal/findings/accepted may"},
 		{"no door", "store/x.go", `import "example.com/new"`, "which has no door"},
 		{"a package of no layer", "left/x.go", ``, "package left is not in the import table"},
-		{"the ground floor", "history/x.go", `import "` + Module + `internal/seed"`, "history imports internal/seed"},
-		{"a second way to a run", "cmd/whitewater/x.go", `import "` + Module + "harness\"\nvar run = harness.Run", "only internal/runner"},
-		{"another in Go tests", "x.go", `import "` + Module + "harness\"\nvar plan = harness.Resolve", "only internal/runner"},
+		{"the ground floor", "history/x.go", `import "` + modulePrefix + `internal/seed"`, "history imports internal/seed"},
+		{"a second way to a run", "cmd/whitewater/x.go", `import "` + modulePrefix + "harness\"\nvar run = harness.Run", "only internal/runner"},
+		{"another in Go tests", "x.go", `import "` + modulePrefix + "harness\"\nvar plan = harness.Resolve", "only internal/runner"},
 		{"log", "store/x.go", `import "log"`, "logs go to a passed *slog.Logger"},
 		{"old rand", "store/x_test.go", `import "math/rand"`, "named stream"},
 		{"global rand", "store/x.go", "import \"math/rand/v2\"\nvar n = rand.IntN(3)", "rand.IntN: the global generator has no seed"},
@@ -47,7 +47,7 @@ func TestTeeth(t *testing.T) {
 		{"an excuse outside of the table", "checker/x.go", `func f() { r.Excuse("it was busy") }`, "without the table of excuses"},
 		{"parsing an error", "store/x.go", `var full = strings.HasPrefix(strings.ToLower(err.Error()), "write ")`, "a message is parsed"},
 		{"parsing a reason", "harness/x.go", `var limit = pattern.MatchString(r.Reason())`, "a message is parsed"},
-		{"an internal type in an interface", "cluster/x.go", `import "` + Module + "internal/machine/writelog\"\ntype I interface{ M(f func(writelog.Op)) }", "can't name writelog.Op"},
+		{"an internal type in an interface", "cluster/x.go", `import "` + modulePrefix + "internal/machine/writelog\"\ntype I interface{ M(f func(writelog.Op)) }", "can't name writelog.Op"},
 		{"an unexported one", "cluster/x.go", `type I interface{ M() []*state }`, "can't name state"},
 		{"an unexported method", "cluster/x.go", `type I interface{ seal() }`, "can't name seal"},
 		{"init", "store/x.go", `func init() {}`, "func init"},
@@ -65,7 +65,7 @@ func TestTeeth(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := "// Package x is for a test.\npackage x\n\n" + c.text + "\n"
-			found, err := Judge(fstest.MapFS{c.file: {Data: []byte(text)}})
+			found, err := judge(fstest.MapFS{c.file: {Data: []byte(text)}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -86,7 +86,7 @@ import (
 	_ "embed"
 	"math/rand/v2"
 
-	"` + Module + `history"
+	"` + modulePrefix + `history"
 )
 
 // T is a type.
@@ -109,7 +109,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"` + Module + `cluster/memkv"
+	"` + modulePrefix + `cluster/memkv"
 )
 
 var _ = memkv.New
@@ -120,7 +120,7 @@ func f() { time.Sleep(1) }
 		"store/testdata/bad.go":  {Data: []byte(`package bad; func init() {}`)},
 		"cmd/whitewater/main.go": {Data: []byte("// Command whitewater is for a test.\npackage main\nimport \"os\"\nfunc main() { os.Exit(0) }\n")},
 	}
-	found, err := Judge(tree)
+	found, err := judge(tree)
 	if err != nil || len(found) > 0 {
 		t.Errorf("%v, %v", found, err)
 	}

@@ -23,11 +23,11 @@ var entryPoints = []string{"cmd/whitewater", "."}
 const oneWay = "only internal/runner turns a scenario into a run, so that all entry points agree"
 
 var bans = []ban{
-	{pkg: Module + "harness", in: "source", only: entryPoints, why: oneWay,
+	{pkg: modulePrefix + "harness", in: "source", only: entryPoints, why: oneWay,
 		names: strings.Fields("Run Resolve Provide ClientOf")},
-	{pkg: Module + "internal/fit", but: []string{"Checks"}, in: "source", only: entryPoints, why: oneWay},
-	{pkg: Module + "internal/simulation", names: []string{"Check", "CheckFault"}, in: "source", only: entryPoints, why: oneWay},
-	{pkg: Module + "scenarios", names: []string{"Find", "LoadTarget"}, in: "source", only: entryPoints, why: oneWay},
+	{pkg: modulePrefix + "internal/fit", but: []string{"Checks"}, in: "source", only: entryPoints, why: oneWay},
+	{pkg: modulePrefix + "internal/simulation", names: []string{"Check"}, in: "source", only: entryPoints, why: oneWay},
+	{pkg: modulePrefix + "scenarios", names: []string{"Find", "LoadTarget"}, in: "source", only: entryPoints, why: oneWay},
 	{pkg: "log", in: "all", why: "logs go to a passed *slog.Logger"},
 	{pkg: "math/rand", in: "all", why: "randomness comes from a named stream of math/rand/v2"},
 	{

@@ -35,7 +35,7 @@ func TestEmbeddedSourceIsUpToDate(t *testing.T) {
 		if err := packages.Decode(&p); err != nil {
 			t.Fatal(err)
 		}
-		if dir, own := strings.CutPrefix(p.ImportPath, Module); own {
+		if dir, own := strings.CutPrefix(p.ImportPath, modulePrefix); own {
 			lines = append(lines, "//go:embed "+strings.Join(p.patterns(dir), " ")+"\n")
 		}
 	}

@@ -202,10 +202,10 @@ func imports(s *source) (found []string) {
 	}
 	for _, imp := range s.file.Imports {
 		name := literal(imp.Path)
-		if name+"/" == Module {
-			name = Module + "."
+		if name+"/" == modulePrefix {
+			name = modulePrefix + "."
 		}
-		if ours, ok := strings.CutPrefix(name, Module); ok {
+		if ours, ok := strings.CutPrefix(name, modulePrefix); ok {
 			allowed := below(ours, own) || belowAny(ours, mayImport[own])
 			excepted, _ := longest(notFor, s.dir)
 			if !allowed || depth(ours) < depth(s.dir) || belowAny(ours, notFor[excepted]) {

@@ -26,9 +26,9 @@ var testVariables = []string{
 // storyConditions are the conditions whose absence may end a story early, apart from missing programs.
 var storyConditions = []string{"slow", "native-linux", "unix", "amd64", "fuse", "tracing", "sources"}
 
-// Unreachable returns the places at which a test of the module could escape both tiers of package tier on the machine of continuous
+// unreachable returns the places at which a test of the module could escape both tiers of package tier on the machine of continuous
 // integration, in their order.
-func Unreachable(tree fs.FS) ([]string, error) {
+func unreachable(tree fs.FS) ([]string, error) {
 	script, err := fs.ReadFile(tree, ciScript)
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func Unreachable(tree fs.FS) ([]string, error) {
 	return t.found, err
 }
 
-// tiers collects the findings of Unreachable.
+// tiers collects the findings of unreachable.
 type tiers struct {
 	tree   fs.FS
 	script string // the text of ciScript

@@ -34,8 +34,8 @@ type Stall struct{ From, To time.Duration }
 // LoadStart is when a run's load begins.
 const LoadStart = 3 * time.Second
 
-// Epoch is the wall clock at a run's time zero.
-var Epoch = time.Date(2026, 11, 22, 6, 15, 0, 0, time.UTC)
+// epoch is the wall clock at a run's time zero.
+var epoch = time.Date(2026, 11, 22, 6, 15, 0, 0, time.UTC)
 
 const clients = 30
 const deadline = 2 * time.Second
@@ -45,7 +45,7 @@ func Run(o Options) *history.History {
 	o.Length, o.Rate, o.Nodes, o.Slow = cmp.Or(o.Length, time.Minute), cmp.Or(o.Rate, 400), cmp.Or(o.Nodes, 5), cmp.Or(o.Slow, 1)
 	h := &history.History{Meta: history.Meta{
 		Run: "20261122T061500Z-7f3a", Scenario: "register-chaos", Workload: "register", Target: "etcd", Version: "3.7.3", Seed: o.Seed,
-		Epoch: Epoch, Consistency: "linearizable", Judge: "linearizable", Rate: float64(o.Rate), Open: !o.Closed, Clients: clients,
+		Epoch: epoch, Consistency: "linearizable", Judge: "linearizable", Rate: float64(o.Rate), Open: !o.Closed, Clients: clients,
 		LoadStart: LoadStart, LoadEnd: LoadStart + o.Length, ElectionTimeout: time.Second,
 	}}
 	for i := range o.Nodes {

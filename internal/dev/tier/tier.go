@@ -13,17 +13,17 @@ import (
 	"testing"
 )
 
-// Switch is the environment variable that turns on the slow tier.
-const Switch = "WHITEWATER_SLOW"
+// slowVariable is the environment variable that turns on the slow tier.
+const slowVariable = "WHITEWATER_SLOW"
 
 // SlowRuns reports whether the slow tier is turned on.
-func SlowRuns() bool { return os.Getenv(Switch) != "" }
+func SlowRuns() bool { return os.Getenv(slowVariable) != "" }
 
 // Slow puts the calling test into the slow tier. The reason says what takes the time, such as "it builds a simulation".
 func Slow(t testing.TB, reason string) {
 	t.Helper()
 	if !SlowRuns() {
-		t.Skipf("slow, because %s; %s=1 runs it", reason, Switch)
+		t.Skipf("slow, because %s; %s=1 runs it", reason, slowVariable)
 	}
 }
 

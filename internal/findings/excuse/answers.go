@@ -11,8 +11,8 @@ import (
 // The excuses for answers and watches for which checks plead.
 const (
 	PutAndDeleted        = "put-and-deleted"
-	UnrecordedCompaction = "unrecorded-compaction"
-	PossibleCompaction   = "possible-compaction"
+	unrecordedCompaction = "unrecorded-compaction"
+	possibleCompaction   = "possible-compaction"
 	IdleWatch            = "idle-watch"
 	OldLogin             = "old-login"
 	ShadowedPermission   = "shadowed-permission"
@@ -47,12 +47,12 @@ var ofAnswers = []Excuse{
 		Covers:   func(h *history.History, _ *verdict.Finding) bool { return h.Meta.Front == "grpc-proxy" },
 	},
 	{
-		Name:     UnrecordedCompaction,
+		Name:     unrecordedCompaction,
 		Reason:   "a revision was rejected as compacted although no operation had compacted it, but a fault did, or the members' files show such a compaction",
 		Symptoms: compactionSymptoms,
 	},
 	{
-		Name:     PossibleCompaction,
+		Name:     possibleCompaction,
 		Reason:   "a revision was rejected as compacted although no operation had compacted it, but the members' files weren't read, so the store may have compacted by itself",
 		Guess:    true,
 		Symptoms: compactionSymptoms,
@@ -89,7 +89,7 @@ var ofAnswers = []Excuse{
 
 // Compacted returns a finding with the pleas that a compaction up to a revision has, if no operation asked for it.
 func Compacted(f verdict.Finding, others verdict.Unrecorded, rev int64) verdict.Finding {
-	return f.Unless(others.Reaches(rev), UnrecordedCompaction).Unless(others.Unseen(), PossibleCompaction)
+	return f.Unless(others.Reaches(rev), unrecordedCompaction).Unless(others.Unseen(), possibleCompaction)
 }
 
 // MayRestart reports whether a fault may end a member's process and start another one.

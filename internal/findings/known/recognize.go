@@ -20,8 +20,8 @@ type Match struct {
 	Suspects []*Bug
 }
 
-// Distinctive is the evidence for a bug whose findings no other bug is known to cause.
-const Distinctive = "nothing else is known to cause this symptom in this release"
+// distinctive is the evidence for a bug whose findings no other bug is known to cause.
+const distinctive = "nothing else is known to cause this symptom in this release"
 
 // Recognize compares a finding with the known bugs. Of the history, it needs the outline and what Requests keeps.
 func Recognize(h *history.History, f *verdict.Finding) (m Match) {
@@ -53,9 +53,9 @@ func (b *Bug) fits(f *verdict.Finding) (evidence string, fits bool) {
 		said := b.Logged != "" && slices.ContainsFunc(words, func(line string) bool { return strings.Contains(line, b.Logged) })
 		return fmt.Sprintf("the member's crash message contains %q", b.Logged), said
 	case among(b.Harmless, f):
-		return Distinctive, true
+		return distinctive, true
 	case b.Certain || b.Unmistakable:
-		return Distinctive, among(b.Findings, f)
+		return distinctive, among(b.Findings, f)
 	}
 	return "", among(b.Findings, f)
 }

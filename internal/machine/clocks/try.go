@@ -13,9 +13,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
-// Env marks the process that Try starts; its value is "1".
-const Env = role.Clock
-
 func init() { role.Play(role.Clock, tick) }
 
 // tick reads the clock until the process is killed.
@@ -43,7 +40,7 @@ func Try(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
-	p, err := procs.Start(procs.Command{Name: "clock", Path: self, Env: []string{Env + "=1"}, Log: filepath.Join(folder, "log")})
+	p, err := procs.Start(procs.Command{Name: "clock", Path: self, Env: []string{role.Clock + "=1"}, Log: filepath.Join(folder, "log")})
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func (f *File) Write(offset int64, data []byte) (written, end int64, errno sysca
 
 // mayHoldWrites reports whether a write might have to wait at present. d.mu is held.
 func (d *Disk) mayHoldWrites() bool {
-	return d.fault.Stall || d.trap != nil || d.cut != nil && d.cut.Before == Write || closed(d.dark)
+	return d.fault.Stall || d.trap != nil || d.cut != nil && d.cut.Before == writeOp || closed(d.dark)
 }
 
 // WriteAtOnce is Write, unless a fault might hold that back. It then does nothing, and done is false.

@@ -7,18 +7,13 @@ package disk
 
 import (
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
-
-	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
-
-// Env marks a process that should mount its folder and then become another program; its value is "1".
-const Env = role.Disk
 
 // Kinds of operations before which the power can fail.
 const (
-	Write = "write"
-	Sync  = "sync"
-	Name  = "name" // a file is created, renamed, or removed
+	writeOp = "write"
+	syncOp  = "sync"
+	nameOp  = "name" // a file is created, renamed, or removed
 )
 
 // Options describe a disk.

@@ -121,7 +121,7 @@ func (d *Disk) Darken(ctx context.Context, c levers.PowerCut, others <-chan stru
 	if c.File != "" {
 		patience = idle
 	}
-	if d.failsAt(ctx, c, others, patience) || d.failsAt(ctx, levers.PowerCut{Before: Sync}, others, idle) || d.failsAt(ctx, levers.PowerCut{Before: Sync}, nil, behind) {
+	if d.failsAt(ctx, c, others, patience) || d.failsAt(ctx, levers.PowerCut{Before: syncOp}, others, idle) || d.failsAt(ctx, levers.PowerCut{Before: syncOp}, nil, behind) {
 		return
 	}
 	d.failsAt(ctx, levers.PowerCut{}, nil, 0)
@@ -301,7 +301,7 @@ func (d *Disk) decide(kind string, late bool) (wait func(), errno syscall.Errno)
 			d.events.Held++
 		}
 		return func() { either(changed, dead, nil) }, 0
-	case f.SyncDelay > 0 && kind == Sync && !late:
+	case f.SyncDelay > 0 && kind == syncOp && !late:
 		d.events.Delayed++
 		draw := rand.New(rand.NewPCG(uint64(d.events.Delayed), 0)) // so that a simulation is the same each time
 		takes := f.SyncDelay - f.SyncJitter + time.Duration(draw.Int64N(2*int64(f.SyncJitter)+1))

@@ -473,7 +473,7 @@ func TestStall(t *testing.T) {
 
 // The power fails at a moment with something to lose, also while syncs are under way.
 func TestMoment(t *testing.T) {
-	for _, c := range []levers.PowerCut{{Before: Sync}, {Before: Write, After: 3}, {Before: Name, Torn: true, Seed: 7}, {Before: Write, File: "a"}} {
+	for _, c := range []levers.PowerCut{{Before: syncOp}, {Before: writeOp, After: 3}, {Before: nameOp, Torn: true, Seed: 7}, {Before: writeOp, File: "a"}} {
 		tr := newTrial(t)
 		tr.start("write a one", "log a 1000000000")
 		tr.until("write a one")

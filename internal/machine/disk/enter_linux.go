@@ -71,7 +71,7 @@ func enter(harness *net.UnixConn, folder string, command []string) error {
 	if _, _, err := syscall.RawSyscall(syscall.SYS_PRCTL, ambient, clearAll, 0); err != 0 {
 		return os.NewSyscallError("prctl", err)
 	}
-	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, Env+"=") })
+	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, role.Disk+"=") })
 	return fmt.Errorf("start %s: %w", command[0], syscall.Exec(command[0], command, env))
 }
 

@@ -47,7 +47,7 @@ func (h *handle) fd() int {
 // change carries out an operation on the file, once the disk lets it.
 func (h *handle) change(effect func(*file) error) syscall.Errno {
 	d := h.disk
-	if errno := d.begin(Write, h.path); errno != 0 {
+	if errno := d.begin(writeOp, h.path); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -102,7 +102,7 @@ func (h *handle) Write(_ context.Context, data []byte, offset int64) (uint32, sy
 // appends may finish during that.
 func (h *handle) awaitAndWrite(data []byte, offset int64) (written, end int64, errno syscall.Errno) {
 	d := h.disk
-	errno, caught := d.await(Write, h.path)
+	errno, caught := d.await(writeOp, h.path)
 	if offset < 0 {
 		var info syscall.Stat_t
 		if err := syscall.Fstat(h.fd(), &info); err != nil {

@@ -27,7 +27,7 @@ func (d *Disk) record(op writelog.Op, path string) {
 
 // make carries out the creation of a file or folder. kind is 0 for one that isn't recorded. source is the file that a link is made to.
 func (d *Disk) make(kind writelog.Kind, path, source string, effect func() syscall.Errno) syscall.Errno {
-	if errno := d.begin(Name, fixed(path)); errno != 0 {
+	if errno := d.begin(nameOp, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -50,7 +50,7 @@ func fixed(path string) func() string { return func() string { return path } }
 
 // unlink moves the file to the undo folder.
 func (d *Disk) unlink(path string) syscall.Errno {
-	if errno := d.begin(Name, fixed(path)); errno != 0 {
+	if errno := d.begin(nameOp, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -67,7 +67,7 @@ func (d *Disk) unlink(path string) syscall.Errno {
 }
 
 func (d *Disk) rmdir(path string) syscall.Errno {
-	if errno := d.begin(Name, fixed(path)); errno != 0 {
+	if errno := d.begin(nameOp, fixed(path)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()
@@ -85,7 +85,7 @@ func (d *Disk) rmdir(path string) syscall.Errno {
 
 // move renames a file or folder. It keeps a link to a file that is replaced.
 func (d *Disk) move(from, to string) syscall.Errno {
-	if errno := d.begin(Name, fixed(to)); errno != 0 {
+	if errno := d.begin(nameOp, fixed(to)); errno != 0 {
 		return errno
 	}
 	defer d.mu.Unlock()

@@ -19,6 +19,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 const (
@@ -50,7 +51,7 @@ func (d *Disk) Start(c procs.Command) (*procs.Process, error) {
 	}
 	defer ours.Close()
 	c.Args = append([]string{d.Folder, program}, c.Args...)
-	c.Path, c.Env, c.Stdin, c.Mounts, c.Killed = self, append([]string{Env + "=1"}, c.Env...), theirs, true, d.killed
+	c.Path, c.Env, c.Stdin, c.Mounts, c.Killed = self, append([]string{role.Disk + "=1"}, c.Env...), theirs, true, d.killed
 	c.Refused = d.countStart()
 	if c.Wrapper != nil {
 		// A process in a new user namespace can't join the namespaces of another one, so the mount namespace is created after the wrapper.

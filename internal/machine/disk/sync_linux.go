@@ -67,7 +67,7 @@ func (s *Syncing) Finish(dataOnly bool) syscall.Errno {
 	d, path, info := s.disk, s.path, syscall.Stat_t{}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	errno, _ := d.await(Sync, path)
+	errno, _ := d.await(syncOp, path)
 	if s.file != nil && s.err == nil {
 		s.err = syscall.Fstat(s.file.fd(), &info)
 	}

@@ -76,7 +76,7 @@ func (t *trap) catches(kind string, path func() string) bool {
 	if t.Choice != nil {
 		return t.Choice.Chooses(kind, path())
 	}
-	if t.counting && !t.Only || (kind == Name || !t.Naming) && t.Covers(path()) {
+	if t.counting && !t.Only || (kind == nameOp || !t.Naming) && t.Covers(path()) {
 		t.counting = true
 		t.passed++
 	}

@@ -45,7 +45,7 @@ func create(d Direct, name string) syscall.Errno {
 type chosenFile string
 
 func (name chosenFile) Chooses(operation, path string) bool {
-	return operation == Name && filepath.Base(path) == string(name)
+	return operation == nameOp && filepath.Base(path) == string(name)
 }
 
 func TestATrapFailsOneOperation(t *testing.T) {

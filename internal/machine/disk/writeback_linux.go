@@ -169,7 +169,7 @@ func (h *handle) writeBackPage(memory *os.File, address, offset int64) error {
 		if _, err := memory.ReadAt(mapped, address); err != nil || bytes.Equal(mapped, stored) { // munmap writes a page back, too
 			return nil
 		}
-		if errno := h.disk.begin(Write, h.path); errno != 0 {
+		if errno := h.disk.begin(writeOp, h.path); errno != 0 {
 			return errno
 		}
 		var err error

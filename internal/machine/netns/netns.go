@@ -5,10 +5,5 @@
 // the harness needs no special rights. When the keeper and the processes in the network have ended, nothing is left of it.
 package netns
 
-import "github.com/whitewater-kv/whitewater/internal/machine/role"
-
-// Env marks a process that should be a keeper; its value is "1".
-const Env = role.Network
-
 // TunnelDevice is the kernel's interface to tunnels.
 const TunnelDevice = "/dev/net/tun"

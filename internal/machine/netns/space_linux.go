@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/machine/role"
 )
 
 const (
@@ -53,7 +54,7 @@ func Open(ctx context.Context, keeper procs.Command) (*Space, error) {
 	}
 	defer theirs.Close()
 	keeper.Wrapper, keeper.Path = procs.Unshare("--net"), self
-	keeper.Env = []string{Env + "=1", "PATH=" + os.Getenv("PATH")}
+	keeper.Env = []string{role.Network + "=1", "PATH=" + os.Getenv("PATH")}
 	keeper.Stdin = theirs
 	proc, err := procs.Start(keeper)
 	if err != nil {

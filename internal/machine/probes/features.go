@@ -34,7 +34,7 @@ var Features = []Feature{
 		Meets: []capability.Requirement{capability.OfLever(capability.Limits)},
 	},
 	{
-		Name: "cgroups", Allows: "members' CPU time can be limited", Probe: CPULimits,
+		Name: "cgroups", Allows: "members' CPU time can be limited", Probe: cpuLimits,
 		Needs: "Linux, and permission to create cgroups with the CPU controller",
 		Meets: []capability.Requirement{capability.OfFeature(capability.CPULimits)},
 	},
@@ -54,17 +54,17 @@ var Features = []Feature{
 		Meets: []capability.Requirement{capability.OfFeature(capability.Containers)},
 	},
 	{
-		Name: "--simulate", Allows: "this platform can simulate Go servers", Probe: Simulation,
+		Name: "--simulate", Allows: "this platform can simulate Go servers", Probe: simulation,
 		Needs: "Linux on amd64, and Go",
 		Meets: []capability.Requirement{capability.OfFeature(capability.Toolchain)},
 	},
 	{
-		Name: "tracer", Allows: "servers in any language can be simulated", Probe: func() error { return cmp.Or(Simulation(), Tracing()) },
+		Name: "tracer", Allows: "servers in any language can be simulated", Probe: func() error { return cmp.Or(simulation(), Tracing()) },
 		Needs: "the same as `--simulate`, Linux 5.6, user namespaces, and ptrace",
 		Meets: []capability.Requirement{capability.OfFeature(capability.Tracing)},
 	},
 	{
-		Name: "cpuid", Allows: "traced servers can't use the CPU's random number generator", Probe: CPUIDTraps,
+		Name: "cpuid", Allows: "traced servers can't use the CPU's random number generator", Probe: cpuidTraps,
 		Needs: "a CPU or hypervisor that can trap CPUID; tracing also works without it",
 	},
 }

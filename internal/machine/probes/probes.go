@@ -39,12 +39,12 @@ var (
 	Clocks = probe(tryClocks)
 	// Tracing checks that a simulation can run unmodified programs.
 	Tracing = probe(tryTracing)
-	// CPUIDTraps checks that the tracer can hide features of the processor.
-	CPUIDTraps = probe(tryCPUIDTraps)
+	// cpuidTraps checks that the tracer can hide features of the processor.
+	cpuidTraps = probe(tryCPUIDTraps)
 	// Limits checks that a running member's resource limits can be lowered. Every Linux allows that.
 	Limits = probe(func(context.Context) error { return nil })
-	// CPULimits checks that a member can be moved to a cgroup that limits its CPU time.
-	CPULimits = probe(tryCPULimits)
+	// cpuLimits checks that a member can be moved to a cgroup that limits its CPU time.
+	cpuLimits = probe(tryCPULimits)
 )
 
 // Containers checks that a member can run in an image, at a private address.
@@ -58,8 +58,8 @@ func Containers() error {
 
 var containers = probe(tryContainers)
 
-// Simulation checks the platform, and that the go command is in PATH. It doesn't remember its result.
-func Simulation() error {
+// simulation checks the platform, and that the go command is in PATH. It doesn't remember its result.
+func simulation() error {
 	if lack := SimulationOn(platform.Name, runtime.GOARCH); lack != nil {
 		return lack
 	}

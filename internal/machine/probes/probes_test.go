@@ -19,7 +19,7 @@ func TestSimulationFollowsPATH(t *testing.T) {
 	}
 	dir := t.TempDir()
 	t.Setenv("PATH", dir)
-	if lack, ok := errors.AsType[*capability.Lack](Simulation()); !ok || !strings.Contains(lack.Remedy, "https://go.dev/dl") {
+	if lack, ok := errors.AsType[*capability.Lack](simulation()); !ok || !strings.Contains(lack.Remedy, "https://go.dev/dl") {
 		t.Errorf("without Go: got %v", lack)
 	}
 	for _, name := range []string{"go", "go.exe"} {
@@ -27,13 +27,13 @@ func TestSimulationFollowsPATH(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := Simulation(); err != nil {
+	if err := simulation(); err != nil {
 		t.Errorf("with Go: got %v", err)
 	}
 }
 
 func TestCPULimitsIsConclusive(t *testing.T) {
-	err := CPULimits()
+	err := cpuLimits()
 	t.Log(err)
 	if lack, ok := errors.AsType[*capability.Lack](err); err != nil && (!ok || lack.Inconclusive) {
 		t.Errorf("got %v", err)

@@ -38,7 +38,7 @@ func (p *Process) throttle(pids []int, share float64) error {
 	for _, parent := range parents {
 		c := &control{filepath.Join(parent, name), parents[0]}
 		if p.hook != nil { // before there is anything to leave behind
-			if err := p.hook(ControlGroup, c.dir); err != nil {
+			if err := p.hook(controlGroup, c.dir); err != nil {
 				return err
 			}
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
-// ControlGroup is the kind of an entry for a folder of the kernel that limits the processor time of one process.
-const ControlGroup = "cgroup"
+// controlGroup is the kind of an entry for a folder of the kernel that limits the processor time of one process.
+const controlGroup = "cgroup"
 
 // Control groups are made below groupRoot, with names that begin with groupPrefix.
 const (
@@ -58,7 +58,7 @@ func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
 		errs = append(errs, err)
 	}
 	for _, o := range owned {
-		if o.Kind != ControlGroup {
+		if o.Kind != controlGroup {
 			continue
 		}
 		removed, err := removeGroup(o.What)

@@ -12,13 +12,13 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
 
-// A log that grows beyond its limit keeps KeptBytes of its beginning and of its end, with the line gap and the middle's crash
+// A log that grows beyond its limit keeps keptBytes of its beginning and of its end, with the line gap and the middle's crash
 // reports between them.
 const (
-	DefaultLogBytes = 128 << 20
-	KeptBytes       = 4 << 20
+	defaultLogBytes = 128 << 20
+	keptBytes       = 4 << 20
 	gap             = "\n[whitewater: this log grew too large, so its middle is left out]\n"
-	shortBytes      = int64(2*KeptBytes + len(gap))
+	shortBytes      = int64(2*keptBytes + len(gap))
 	logLook         = 200 * time.Millisecond // between two looks at a log's size
 )
 
@@ -45,7 +45,7 @@ func WatchLog(path string, size, limit int64) *Log {
 	return l
 }
 
-func logLimit(requested int64) int64 { return max(cmp.Or(requested, DefaultLogBytes), shortBytes) }
+func logLimit(requested int64) int64 { return max(cmp.Or(requested, defaultLogBytes), shortBytes) }
 
 // Close is called when the process has ended.
 func (l *Log) Close() {
@@ -80,20 +80,20 @@ func (l *Log) shortenAbove(limit int64) {
 	if err != nil {
 		return
 	}
-	end := size - KeptBytes
-	reports := crashReports(file, KeptBytes, end)
+	end := size - keptBytes
+	reports := crashReports(file, keptBytes, end)
 	shortening.Lock()
 	defer shortening.Unlock()
 	if removed, err := replaceMiddle(file, end, reports); err == nil {
 		l.cut = true
-		if l.begun > KeptBytes {
-			l.begun = max(KeptBytes, l.begun-removed)
+		if l.begun > keptBytes {
+			l.begun = max(keptBytes, l.begun-removed)
 		}
 	}
 }
 
 // maxBacklogBytes limits how much may be written during a search of the log. Otherwise, a process could outrun every search.
-const maxBacklogBytes = DefaultLogBytes
+const maxBacklogBytes = defaultLogBytes
 
 // replaceMiddle puts the gap and some crash reports between a file's beginning and the part from end on. It returns by how many bytes that
 // part has moved. Writers append, so they continue at the new end. The merger waits until then, but what a process writes to the log
@@ -104,14 +104,14 @@ func replaceMiddle(file *os.File, end int64, reports []byte) (removed int64, err
 		return 0, err
 	}
 	if size-end > maxBacklogBytes {
-		end, reports = size-KeptBytes, append(reports, LostOutput+"\n"...)
+		end, reports = size-keptBytes, append(reports, LostOutput+"\n"...)
 	}
 	middle := append([]byte(gap), reports...)
-	to := KeptBytes + int64(len(middle))
+	to := keptBytes + int64(len(middle))
 	if to > end {
 		return 0, errors.New("nothing can be left out")
 	}
-	if _, err := file.WriteAt(middle, KeptBytes); err != nil {
+	if _, err := file.WriteAt(middle, keptBytes); err != nil {
 		return 0, err
 	}
 	most := size - end + maxBacklogBytes // with what is written during the copy, which may never end
@@ -154,7 +154,7 @@ func Shortened(path string) bool {
 	}
 	defer file.Close()
 	found := make([]byte, len(gap))
-	_, err = file.ReadAt(found, KeptBytes)
+	_, err = file.ReadAt(found, keptBytes)
 	return err == nil && string(found) == gap
 }
 

@@ -46,7 +46,7 @@ func TestMergedFloodKeepsTheReport(t *testing.T) {
 }
 
 func TestSpoolIsReadAgainAfterItWasOverwritten(t *testing.T) {
-	s := spool{path: filepath.Join(t.TempDir(), "spool"), limitBytes: DefaultLogBytes}
+	s := spool{path: filepath.Join(t.TempDir(), "spool"), limitBytes: defaultLogBytes}
 	for _, text := range []string{"first\n", "a longer line\n", "short\n"} {
 		if err := os.WriteFile(s.path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 const (
 	// maxReportBytes limits the crash reports that are kept of a log's middle.
-	maxReportBytes = KeptBytes / 2
+	maxReportBytes = keptBytes / 2
 	// searchedLineBytes is the length at which the search splits a line.
 	searchedLineBytes = 64 << 10
 	// reportLineBytes limits each line that is kept.

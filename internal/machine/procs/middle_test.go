@@ -15,13 +15,13 @@ func TestAShortenedLogKeepsItsCrashes(t *testing.T) {
 		about, log string
 		want       []string
 	}{
-		{"no crash", chatter(3 * KeptBytes), nil},
-		{"in the middle", chatter(KeptBytes+1<<20) + report + chatter(2*KeptBytes), []string{"applying\npanic: lost entry 7\n", "main.apply()\n"}},
-		{"across the cut", chatter(KeptBytes-1024) + strings.Repeat("y", 1020) + "\npanic: lost entry 7\n" + chatter(2*KeptBytes), []string{"\npanic: lost entry 7\n"}},
-		{"too many", chatter(KeptBytes) + strings.Repeat(report+chatter(1<<18), 16) + chatter(2*KeptBytes), []string{"panic: lost", LostOutput}},
+		{"no crash", chatter(3 * keptBytes), nil},
+		{"in the middle", chatter(keptBytes+1<<20) + report + chatter(2*keptBytes), []string{"applying\npanic: lost entry 7\n", "main.apply()\n"}},
+		{"across the cut", chatter(keptBytes-1024) + strings.Repeat("y", 1020) + "\npanic: lost entry 7\n" + chatter(2*keptBytes), []string{"\npanic: lost entry 7\n"}},
+		{"too many", chatter(keptBytes) + strings.Repeat(report+chatter(1<<18), 16) + chatter(2*keptBytes), []string{"panic: lost", LostOutput}},
 	} {
 		path := filepath.Join(t.TempDir(), "log")
-		for _, text := range []string{c.log, chatter(KeptBytes)} { // the second shortening must keep what the first one has
+		for _, text := range []string{c.log, chatter(keptBytes)} { // the second shortening must keep what the first one has
 			file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 			if err != nil {
 				t.Fatal(err)

@@ -30,7 +30,7 @@ type Command struct {
 	Env  []string // complete environment
 	Dir  string
 	Log  string // file to which stdout and stderr are appended
-	// LogBytes is the size above which the middle of the log is left out; 0 = DefaultLogBytes. See Shortened.
+	// LogBytes is the size above which the middle of the log is left out; 0 = defaultLogBytes. See Shortened.
 	LogBytes int64
 	// WholeLines merges stdout and stderr line by line, through two files whose names begin with that of Log. No other running process
 	// may have the same Log. It has no effect with Stdout.
@@ -237,7 +237,7 @@ func EndOf(status string) string {
 	return ""
 }
 
-// crashCodes are the exit codes of a panic in Go and in Rust, and of a shell whose child died of a signal that IsCrashSignal knows.
+// crashCodes are the exit codes of a panic in Go and in Rust, and of a shell whose child died of a signal that isCrashSignal knows.
 var crashCodes = []string{"2", "101", "132", "133", "134", "135", "136", "139"}
 
 // PID returns the process ID. Another process may have it once Done is closed.

@@ -95,10 +95,10 @@ func StatusOf(status syscall.WaitStatus) string {
 // IsCrash reports whether a status points to a bug in the process, whatever it was asked to do.
 func IsCrash(status string) bool {
 	code, exited := strings.CutPrefix(status, "exit status ")
-	return exited && slices.Contains(crashCodes, code) || IsCrashSignal(status)
+	return exited && slices.Contains(crashCodes, code) || isCrashSignal(status)
 }
 
-// IsCrashSignal reports whether a status is that of a signal which a process brings on itself.
-func IsCrashSignal(status string) bool {
+// isCrashSignal reports whether a status is that of a signal which a process brings on itself.
+func isCrashSignal(status string) bool {
 	return slices.ContainsFunc(signals.Crashes, func(signal syscall.Signal) bool { return strings.HasPrefix(status, "signal: "+signal.String()) })
 }

@@ -179,11 +179,11 @@ func (w *serverWatch) collect() {
 		case p.isServer():
 			w.record(status)
 			w.promoteWorkers(p)
-		case p.worker && IsCrashSignal(status):
+		case p.worker && isCrashSignal(status):
 			w.record(status)
-		case IsCrashSignal(status) && !w.hasServer():
+		case isCrashSignal(status) && !w.hasServer():
 			w.early[p.name] = status
-		case IsCrashSignal(status) && w.serves(p.name): // its successor was found first
+		case isCrashSignal(status) && w.serves(p.name): // its successor was found first
 			w.record(status)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 const (
 	// chunkBytes limits how much of a spool is read at once. A longer line is split.
-	chunkBytes = KeptBytes
+	chunkBytes = keptBytes
 	// overlapBytes is how much is read again to notice that a spool was overwritten, as "echo >/dev/stderr" does.
 	overlapBytes = 64
 )

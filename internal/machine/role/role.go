@@ -15,7 +15,7 @@ import (
 // Container is the first argument of a container's init process.
 const Container = "whitewater-init"
 
-// The environment variables that mark the other helpers.
+// The environment variables that mark the other helpers. All but Bridge have the value "1".
 const (
 	Disk    = "WHITEWATER_DISK"             // mounts a member's disk, for power losses and disk faults
 	Network = "WHITEWATER_NETWORK"          // keeps a network namespace, for partitions and packet faults

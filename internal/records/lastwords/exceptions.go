@@ -9,8 +9,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/stacktrace"
 )
 
-// Unreadable is the message of an exception whose report is cut off, or mixed up with that of another thread.
-const Unreadable = "an exception whose report can't be read"
+// unreadable is the message of an exception whose report is cut off, or mixed up with that of another thread.
+const unreadable = "an exception whose report can't be read"
 
 // The first lines of the fatal errors of Java and Python.
 var (
@@ -66,7 +66,7 @@ func readTraceback(_, lines []string) (Words, int) {
 }
 
 func orUnreadable(w Words) Words {
-	w.Message = cmp.Or(w.Message, Unreadable)
+	w.Message = cmp.Or(w.Message, unreadable)
 	return w
 }
 

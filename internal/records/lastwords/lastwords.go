@@ -132,7 +132,7 @@ func lastSurvivable(lines []string) int {
 	for i := 0; i < len(lines); i++ {
 		if f := formOf(lines[i:]...); f != nil {
 			w, length := f.words(lines[i:])
-			if _, uncaught := stacktrace.OfMain(lines[i:min(len(lines), i+length)]); uncaught && w.Message != Unreadable {
+			if _, uncaught := stacktrace.OfMain(lines[i:min(len(lines), i+length)]); uncaught && w.Message != unreadable {
 				ofMain = i
 			}
 			at, i = i, i+length-1 // its later lines may look like the beginning of another one

@@ -34,7 +34,7 @@ func (r *Recorder) Message(m *Message) {
 	defer r.mu.Unlock()
 	count, most := &r.hindered, mostHindered
 	switch {
-	case m.Routine():
+	case m.routine():
 		count, most = &r.routine, mostRoutine
 	case m.Elects() || m.Snapshot():
 		count, most = &r.rare, mostRare

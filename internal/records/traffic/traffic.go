@@ -61,8 +61,8 @@ func (m *Message) Elects() bool { return strings.Contains(m.Type, "Vote") || m.T
 // Snapshot reports whether the message carries a snapshot.
 func (m *Message) Snapshot() bool { return m.Type == "Snap" }
 
-// Routine reports whether the message is of a common kind, and was passed on as usual.
-func (m *Message) Routine() bool { return m.Fate == Passed && !m.Elects() && !m.Snapshot() }
+// routine reports whether the message is of a common kind, and was passed on as usual.
+func (m *Message) routine() bool { return m.Fate == Passed && !m.Elects() && !m.Snapshot() }
 
 // LogSize says how many bytes a log had at a moment.
 type LogSize struct {

@@ -288,7 +288,7 @@ func percent(share float64) string {
 // Differences are the rows as a report's section shows them.
 func (c *Comparison) Differences() (out []summary.Difference) {
 	for _, r := range c.Rows {
-		out = append(out, summary.Difference{Metric: r.Name(), Base: r.ShowFrom(), New: r.ShowTo(), Change: r.ShowChange(), Interval: r.ShowInterval(), P: ShowP(r.P), Verdict: r.Verdict})
+		out = append(out, summary.Difference{Metric: r.Name(), Base: r.ShowFrom(), New: r.ShowTo(), Change: r.ShowChange(), Interval: r.ShowInterval(), P: showP(r.P), Verdict: r.Verdict})
 	}
 	return out
 }

@@ -114,7 +114,7 @@ func (r Row) ShowTest() string {
 	if r.counted != nil {
 		return fmt.Sprintf("%.3g %%", 100*r.Tolerance)
 	}
-	return ShowP(r.P)
+	return showP(r.P)
 }
 
 // shownExplanations is how many a terminal gets. The other formats have all.
@@ -150,8 +150,8 @@ func writeClaims(b *strings.Builder, all []Judged, width int) {
 	}
 }
 
-// ShowP writes a probability to three decimals; "" where there is none.
-func ShowP(p float64) string {
+// showP writes a probability to three decimals; "" where there is none.
+func showP(p float64) string {
 	switch {
 	case math.IsNaN(p):
 		return ""
@@ -161,8 +161,8 @@ func ShowP(p float64) string {
 	return fmt.Sprintf("%.3f", p)
 }
 
-// Schema names the version of the comparison's JSON.
-const Schema = "whitewater/compare/1"
+// schema names the version of the comparison's JSON.
+const schema = "whitewater/compare/1"
 
 type document struct {
 	Schema    string      `json:"schema"`
@@ -213,7 +213,7 @@ type claimLine struct {
 
 // WriteJSON writes the comparison as one JSON document.
 func WriteJSON(w io.Writer, c *Comparison) error {
-	d := document{Schema, c.Word(), c.Exit, c.Reason, c.Tolerance, Names(c.Base), Names(c.New), []rowLine{}, nil, c.Warnings, c.Against, nil}
+	d := document{schema, c.Word(), c.Exit, c.Reason, c.Tolerance, names(c.Base), names(c.New), []rowLine{}, nil, c.Warnings, c.Against, nil}
 	for _, e := range c.Explanations {
 		d.Where = append(d.Where, whereLine{e.Row.Metric, e.Causes})
 	}
@@ -226,8 +226,8 @@ func WriteJSON(w io.Writer, c *Comparison) error {
 	return layout.JSON(w, d)
 }
 
-// Names are the names of runs.
-func Names(runs []Run) []string {
+// names are the names of runs.
+func names(runs []Run) []string {
 	names := make([]string, len(runs))
 	for i, r := range runs {
 		names[i] = r.Document.Run

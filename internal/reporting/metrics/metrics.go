@@ -19,8 +19,8 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// Quantiles are those that latency summaries have.
-var Quantiles = []float64{.5, .9, .99, .999}
+// quantiles are those that latency summaries have.
+var quantiles = []float64{.5, .9, .99, .999}
 
 // exposition collects metric families in the order in which they are first begun.
 type exposition struct {
@@ -88,7 +88,7 @@ func (e *exposition) latencies(h *latency.Histogram, labels ...string) {
 // summary writes the samples of a histogram for the metric that was begun last, in seconds.
 func (e *exposition) summary(h *latency.Histogram, labels ...string) {
 	name := e.now.name
-	for _, q := range Quantiles {
+	for _, q := range quantiles {
 		e.sample(name, h.Quantile(q).Seconds(), append(slices.Clip(labels), "quantile", show(q))...)
 	}
 	e.sample(name+"_count", float64(h.Count()), labels...)

@@ -15,8 +15,8 @@ func Step(r *latency.Recording) int {
 	return r.Step * max(1, (len(r.Ended)+wide-1)/wide)
 }
 
-// Ended returns how many operations ended per second in each column, by outcome.
-func Ended(r *latency.Recording, step int) (ok, fail, unknown []float64) {
+// ended returns how many operations ended per second in each column, by outcome.
+func ended(r *latency.Recording, step int) (ok, fail, unknown []float64) {
 	for _, e := range r.Ended {
 		ok, fail, unknown = append(ok, float64(e.OK)), append(fail, float64(e.Fail)), append(unknown, float64(e.Unknown))
 	}

@@ -21,8 +21,8 @@ const (
 	left, right, top, bottom = 64, 16, 44, 36
 )
 
-// Bands are the colours of faults, Jepsen's where it has one: each by the name of a fault that does nothing else.
-var Bands = map[string]string{"kill": "#E9A4A0", "pause": "#A0B1E9", "partition": "#E9DCA0", "packet": "#D1E8A0", "delay": "#D1E8A0", "clock": "#A0E9E3"}
+// bands are the colours of faults, Jepsen's where it has one: each by the name of a fault that does nothing else.
+var bands = map[string]string{"kill": "#E9A4A0", "pause": "#A0B1E9", "partition": "#E9DCA0", "packet": "#D1E8A0", "delay": "#D1E8A0", "clock": "#A0E9E3"}
 
 // Colour is a fault's colour, by what it does. Of several effects the gravest decides.
 func Colour(f *history.Fault) string {
@@ -33,7 +33,7 @@ func Colour(f *history.Fault) string {
 		{history.Kills, "kill"}, {history.Freezes, "pause"}, {history.StallsDisk, "pause"}, {history.CutsLinks, "partition"}, {history.Slows, "delay"}, {history.ShiftsClock, "clock"},
 	} {
 		if f.Does(c.effect) {
-			return Bands[c.like]
+			return bands[c.like]
 		}
 	}
 	return "#D5C3E8"

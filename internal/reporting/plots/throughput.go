@@ -33,7 +33,7 @@ func ThroughputOf(s *summary.Summary) Throughput {
 // bySeconds has columns of whole seconds. A short remainder belongs to the last one, because its few operations could look like an outage.
 func bySeconds(r *latency.Recording) (t Throughput) {
 	step, length := Step(r), r.Length.Seconds()
-	ok, fail, unknown := Ended(r, 1)
+	ok, fail, unknown := ended(r, 1)
 	planned := Offered(r)
 	columns := max(1, int(math.Round(length/float64(step))))
 	for column := range columns {

@@ -100,9 +100,9 @@ func (f Facts) Judge() Judgment {
 	switch leads := f.WithIt.Exceeds(f.OnBase, limit); {
 	case leads && onBase:
 		return Judgment{Verdict: Likelier}
-	case leads, !onBase && f.Whole.Exceeds(f.WithIt, limit), f.BaseCannot() && !onBase && !f.lesser() && f.WithIt.Shown >= repeatable:
+	case leads, !onBase && f.Whole.Exceeds(f.WithIt, limit), f.baseCannot() && !onBase && !f.lesser() && f.WithIt.Shown >= repeatable:
 		return Judgment{Verdict: New}
-	case f.WithIt.Exceeds(f.OnBase, suspiciousBelow), f.BaseCannot() && f.WithIt.Shown >= repeatable && f.Kind != Excuse:
+	case f.WithIt.Exceeds(f.OnBase, suspiciousBelow), f.baseCannot() && f.WithIt.Shown >= repeatable && f.Kind != Excuse:
 		return Judgment{Verdict: Undecided, Next: f.next(mostRuns)}
 	case !onBase && f.Whole.Exceeds(f.WithIt, suspiciousBelow):
 		return Judgment{Verdict: Undecided, Next: f.next(mostRuns)}
@@ -110,7 +110,7 @@ func (f Facts) Judge() Judgment {
 		return Judgment{Verdict: Old, Passes: true}
 	case onBase:
 		return Judgment{Verdict: Old, Passes: true, Next: f.next(mostRunsIfOld)}
-	case f.Tolerated() && f.rare(), f.Kind == Excuse && (f.Search.Shown <= fewExcuses || f.BaseCannot()):
+	case f.Tolerated() && f.rare(), f.Kind == Excuse && (f.Search.Shown <= fewExcuses || f.baseCannot()):
 		return Judgment{Verdict: Undecided, Passes: true}
 	}
 	return Judgment{Verdict: Undecided, Next: f.next(mostRuns)}
@@ -124,8 +124,8 @@ func (f Facts) Reproduced() Count {
 	return f.WithIt
 }
 
-// BaseCannot reports whether the base can't run the scenario at all.
-func (f Facts) BaseCannot() bool { return f.Refused >= mostRefused && f.OnBase.Runs+f.Unjudged == 0 }
+// baseCannot reports whether the base can't run the scenario at all.
+func (f Facts) baseCannot() bool { return f.Refused >= mostRefused && f.OnBase.Runs+f.Unjudged == 0 }
 
 // Tolerated reports whether the outcome is known to happen without the change, so that only its rate is in question.
 func (f Facts) Tolerated() bool {
@@ -174,9 +174,9 @@ func (f Facts) next(most int) Side {
 	switch {
 	case change.Runs+base.Runs+inVain >= most, base.Runs == 0 && inVain >= mostUnjudged:
 		return Neither
-	case f.BaseCannot() && change.Shown >= repeatable:
+	case f.baseCannot() && change.Shown >= repeatable:
 		return Neither
-	case f.BaseCannot():
+	case f.baseCannot():
 		return Change
 	case base.Shown == base.Runs && (inVain == 0 || base.Runs > 0):
 		return Base

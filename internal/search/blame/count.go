@@ -69,7 +69,7 @@ func (f Facts) Evidence() string {
 
 func (f Facts) counts() string {
 	switch tried := f.WithIt.Runs+f.OnBase.Runs > 0; {
-	case f.BaseCannot():
+	case f.baseCannot():
 		return fmt.Sprintf("%v runs reproduce it with the change, and the base can't run its scenario", f.WithIt)
 	case !tried && f.Usual.Shown > 0:
 		return fmt.Sprintf("%v runs of earlier hunts reproduce it on the base", f.Usual)

@@ -30,7 +30,7 @@ type Cell struct {
 
 // Table has one group for each combination of a scenario and settings.
 type Table struct {
-	Axes   []string // those in which the groups differ, which may include ScenarioAxis
+	Axes   []string // those in which the groups differ, which may include scenarioAxis
 	Groups []Group
 	// FixedAxes are those on which all groups have the same value, and Fixed names these settings: "load.rate=0 load.duration=6s".
 	FixedAxes []string
@@ -39,8 +39,8 @@ type Table struct {
 	first Group // has the values of the fixed axes, even if nothing was measured
 }
 
-// ScenarioAxis is the axis whose values are the names of scenarios.
-const ScenarioAxis = "scenario"
+// scenarioAxis is the axis whose values are the names of scenarios.
+const scenarioAxis = "scenario"
 
 // Group is a set of runs that differ only in their seeds.
 type Group struct {
@@ -54,7 +54,7 @@ type Group struct {
 // New groups the cells that have a run, in their order. axes gives the order of the settings in names; other settings follow.
 func New(axes []string, cells []Cell) Table {
 	var t Table
-	axes = slices.Concat([]string{ScenarioAxis}, axes)
+	axes = slices.Concat([]string{scenarioAxis}, axes)
 	for i, c := range cells {
 		at := slices.IndexFunc(t.Groups, func(g Group) bool { return g.Scenario == c.Scenario && maps.Equal(g.Settings, c.Settings) })
 		if at < 0 {
@@ -92,7 +92,7 @@ func (t Table) Values(axis string) (values []string) {
 
 // Value returns the group's value on an axis, or "" if it doesn't set that field.
 func (g Group) Value(axis string) string {
-	if axis == ScenarioAxis {
+	if axis == scenarioAxis {
 		return g.Scenario
 	}
 	return g.Settings[axis]
@@ -110,7 +110,7 @@ func (g Group) Values(axes []string) (values []string) {
 func (g Group) Label(axes []string) string {
 	var words []string
 	for _, axis := range axes {
-		if value := g.Value(axis); axis == ScenarioAxis {
+		if value := g.Value(axis); axis == scenarioAxis {
 			words = append(words, value)
 		} else if value != "" {
 			words = append(words, axis+"="+value)

@@ -79,7 +79,7 @@ type Hunt struct {
 	tally   *coverage.Tally // nil = there is no Code
 	sites   []*gate.Site    // of the change
 	answers *answerCache
-	code    *Code // what the search has reached, once that is saved
+	code    *code // what the search has reached, once that is saved
 
 	begun       int // scenarios in this call
 	underWay    int // jobs of any kind
@@ -255,7 +255,7 @@ func (h *Hunt) Record(r campaign.Result) error {
 	}
 	err = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.removeRuns(kept, h.state.kept()))
 	if len(news) > 0 && err == nil {
-		err = h.opts.Store.Publish()
+		err = h.opts.Store.publish()
 	}
 	if h.opts.Show != nil {
 		h.opts.Show(h.Progress(), news)
@@ -421,6 +421,6 @@ func (h *Hunt) Conclude(signal int) (campaign.Outcome, error) {
 	exit := h.exit()
 	h.state.Verdict, h.state.Reason = strings.ToLower(h.word(exit)), h.answer(exit)
 	o := h.outcome()
-	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.Publish())
+	o.Problem = errors.Join(err, h.opts.Store.save(h.state), h.opts.Store.publish())
 	return o, nil
 }

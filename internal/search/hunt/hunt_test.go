@@ -279,7 +279,7 @@ func TestADamagedHuntIsNamed(t *testing.T) {
 		if err := campaign.Save(path, []byte(text)); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Publish(); err == nil || !strings.Contains(err.Error(), path) {
+		if err := s.publish(); err == nil || !strings.Contains(err.Error(), path) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}

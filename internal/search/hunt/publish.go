@@ -20,8 +20,8 @@ import (
 // testExtension ends the name of a finding's Go test.
 const testExtension = "_test.go"
 
-// Publish writes the page with the findings of all hunts, and for each finding a text for an issue tracker.
-func (s Store) Publish() error {
+// publish writes the page with the findings of all hunts, and for each finding a text for an issue tracker.
+func (s Store) publish() error {
 	var page bytes.Buffer
 	if err := s.writePage(&page, s.Root); err != nil {
 		return err

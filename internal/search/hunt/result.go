@@ -66,7 +66,7 @@ type document struct {
 	*State
 	ExitCode  int      `json:"exit_code"`
 	Unreached []string `json:"never_reached"`
-	Code      *Code    `json:"code,omitempty"`
+	Code      *code    `json:"code,omitempty"`
 	Warnings  []string `json:"warnings,omitempty"`
 	Page      string   `json:"page"`
 }

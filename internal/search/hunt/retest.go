@@ -132,7 +132,7 @@ func (t *Retest) save() ([]Trial, error) {
 		return nil, nil
 	}
 	err := campaign.Append(filepath.Join(t.store.folder(t.hunt), trialsFile), t.Trial)
-	if err = errors.Join(err, t.store.Publish()); err != nil {
+	if err = errors.Join(err, t.store.publish()); err != nil {
 		return nil, err
 	}
 	return t.store.trials(t.hunt)

@@ -17,7 +17,7 @@ func TestAHuntWithoutIdentities(t *testing.T) {
 	if err := os.CopyFS(s.Root, os.DirFS("testdata/without-identities")); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Publish(); err != nil {
+	if err := s.publish(); err != nil {
 		t.Fatal(err)
 	}
 	page, err := os.ReadFile(s.Page())

@@ -19,8 +19,8 @@ import (
 // File has a line for every search for a specimen. It is in the store.
 const File = "specimens.jsonl"
 
-// SimulatedFile has the searches in simulated time.
-const SimulatedFile = "specimens-simulated.jsonl"
+// simulatedFile has the searches in simulated time.
+const simulatedFile = "specimens-simulated.jsonl"
 
 // Search is the result of a search for a bug.
 type Search struct {

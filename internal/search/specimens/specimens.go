@@ -24,7 +24,7 @@ type Options struct {
 	Budget  time.Duration // of each search, which has at least one run
 	Store   string        // the folder of all runs
 	Program string        // its name and version
-	// Simulated says that the runs are. Their times can't be compared with real ones, so the searches go to SimulatedFile.
+	// Simulated says that the runs are. Their times can't be compared with real ones, so the searches go to simulatedFile.
 	Simulated bool
 	// Load returns a built-in scenario.
 	Load func(name string) (*scenarios.Scenario, error)
@@ -138,7 +138,7 @@ func (s *Searches) Record(r campaign.Result) error {
 	s.exits = append(s.exits, f.exit())
 	file := File
 	if s.opts.Simulated {
-		file = SimulatedFile
+		file = simulatedFile
 	}
 	if err := campaign.Append(filepath.Join(s.opts.Store, file), f); err != nil {
 		return err

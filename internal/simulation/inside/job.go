@@ -16,7 +16,7 @@ import (
 const (
 	JobFile  = "/job.json"
 	PlanFile = "/plan"     // has a simulated.Plan
-	Runs     = "/runs"     // the store, which gets one run
+	runs     = "/runs"     // the store, which gets one run
 	Programs = "/programs" // has Server, Client, the programs of upgrades as "etcd-3.6.8", and tools such as "etcdutl"
 	Here     = "/here"     // the folder of the target file
 	Temp     = "/tmp"

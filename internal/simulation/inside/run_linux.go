@@ -104,7 +104,7 @@ func readJob() (job Job, cfg harness.Config, err error) {
 	if err := jsonfile.Read(JobFile, &job); err != nil {
 		return job, cfg, fmt.Errorf("read the job: %w", err)
 	}
-	cfg = harness.Config{Store: Runs, Simulated: true}
+	cfg = harness.Config{Store: runs, Simulated: true}
 	if cfg.Scenario, err = scenarios.Parse(harness.ScenarioFile, []byte(job.Scenario), scenarios.Names{}); err != nil {
 		return job, cfg, err
 	}

@@ -60,7 +60,7 @@ func (l *Ledger) Leaks(last map[history.NodeID]Inventory, data int64) (all []*hi
 			switch k.what {
 			case Memory:
 				g.Calm += data + l.releasedBeside(member, k, last[member])
-			case Sockets:
+			case sockets:
 				others := int64(len(last) - 1)
 				g.Calm = max(g.Calm, min(last[member].watched, mostWatched*others)) + pooled*others
 			case Files:

@@ -39,7 +39,7 @@ type Inventory struct {
 // What can leak, as findings name it.
 const (
 	Goroutines = "goroutines"
-	Sockets    = "sockets"
+	sockets    = "sockets"
 	OpenFiles  = "open-files"
 	Files      = "files"
 	Memory     = "memory"
@@ -82,7 +82,7 @@ func New(process int, list []byte, files []string) Inventory {
 				inv.watched++
 			}
 		case wire.HeldSocket:
-			inv.add(kind{Sockets, ""}, id, 1, nil)
+			inv.add(kind{sockets, ""}, id, 1, nil)
 		case wire.HeldFile:
 			if open[name] || strings.HasSuffix(name, " (deleted)") { // a store may keep each of its files open once
 				inv.add(kind{OpenFiles, levers.Pattern(path.Base(name))}, id+name, 1, nil)

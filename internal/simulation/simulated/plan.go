@@ -15,7 +15,7 @@ type Plan struct {
 	BranchAt   int64
 	BranchSeed uint64
 	Branch     Disturbances
-	// At HaltAt, all processes note their goroutines, and the simulation writes Halted and waits for the end of its input. 0 = it never does.
+	// At HaltAt, all processes note their goroutines, and the simulation writes halted and waits for the end of its input. 0 = it never does.
 	HaltAt int64
 	Crash  Crash
 	Trace  bool
@@ -36,8 +36,8 @@ type Crash struct {
 // says reports whether a text of the plan is the same as another one.
 func says(planned []byte, text string) bool { return string(bytes.TrimRight(planned, "\x00")) == text }
 
-// Halted is the line with which a simulation says that it stands still.
-const Halted = `{"Halted":true}` + "\n"
+// halted is the line with which a simulation says that it stands still.
+const halted = `{"Halted":true}` + "\n"
 
 // Disturbances are the ways in which timing is disturbed, beside those that the seed chooses.
 type Disturbances struct {

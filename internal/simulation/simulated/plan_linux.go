@@ -29,7 +29,7 @@ func (c *Conductor) followPlan(at instant) {
 		for _, p := range c.processes {
 			p.look(wire.AtHalt)
 		}
-		syscall.RawSyscall(wire.HaltCall, uintptr(unsafe.Pointer(unsafe.StringData(Halted))), uintptr(len(Halted)), 0)
+		syscall.RawSyscall(wire.HaltCall, uintptr(unsafe.Pointer(unsafe.StringData(halted))), uintptr(len(halted)), 0)
 	}
 	c.doom(at)
 	if plan.BranchAt != 0 && at >= instant(plan.BranchAt) {

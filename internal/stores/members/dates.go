@@ -58,7 +58,7 @@ func (d *dateChanges) add(p tailer, ahead time.Duration, rate float64) {
 		return
 	}
 	change := dateChange{at: time.Now(), ahead: ahead, rate: rate, after: last.after}
-	for _, line := range p.Tail(TailLines) {
+	for _, line := range p.Tail(tailLines) {
 		if stamp, ok := timestamp(line); ok {
 			change.after = stamp
 		}

@@ -71,8 +71,8 @@ type shutdown struct {
 }
 
 const (
-	// TailLines is the number of log lines that an error or a report shows if they have no crash.
-	TailLines = 10
+	// tailLines is the number of log lines that an error or a report shows if they have no crash.
+	tailLines = 10
 	// reasonLines is the number of log lines to search for the reason of a crash. The stacks of all goroutines may follow it.
 	reasonLines = 10_000
 )

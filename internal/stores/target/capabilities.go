@@ -102,7 +102,7 @@ func (s *Store) Lacks(fault string, members, admin bool) error {
 	switch withheld := s.withholds(fault); {
 	case withheld != nil && !withheld.OnRequest:
 		return withheld
-	case s.API == "" && Requests(fault) != nil:
+	case s.API == "" && requests(fault) != nil:
 		return s.Unsupported(fault, s.Supports)
 	case admin:
 		return errOnlyEtcd

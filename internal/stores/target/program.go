@@ -14,15 +14,15 @@ import (
 	"github.com/whitewater-kv/whitewater/nemesis"
 )
 
-// Requests returns what a client program must support for a fault, or nil if the fault isn't one that a client program carries out.
-func Requests(fault string) []string {
+// requests returns what a client program must support for a fault, or nil if the fault isn't one that a client program carries out.
+func requests(fault string) []string {
 	f, _ := nemesis.Find(fault) // an unknown fault needs none
 	return f.Requests
 }
 
 // Unsupported returns why a client program that supports these requests can't carry out a fault with those of the file, or nil.
 func (s *Store) Unsupported(fault string, supports []string) error {
-	return s.missingRequests(supports, Requests(fault)...)
+	return s.missingRequests(supports, requests(fault)...)
 }
 
 // missingRequests is Unsupported for the requests that something needs.

@@ -7,8 +7,8 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// Foreign stands for a key that the store returned although it is outside of the view. Checks then report it, without the user's data.
-const Foreign = "(not a key of the load)"
+// foreignKey stands for a key that the store returned although it is outside of the view. Checks then report it, without the user's data.
+const foreignKey = "(not a key of the load)"
 
 // fromKeyOn as the end of a range means all keys from its start on.
 const fromKeyOn = "\x00"
@@ -49,7 +49,7 @@ func (v View) shownKey(key string) string {
 	if rest, ok := strings.CutPrefix(key, v.Prefix); ok || key == "" {
 		return rest
 	}
-	return Foreign
+	return foreignKey
 }
 
 func (v View) shownSpan(key, end string) (string, string) {
@@ -141,7 +141,7 @@ func (v View) result(r *history.Request, res *history.Result) {
 }
 
 func (v View) pair(kv *history.KV) {
-	if kv.Key = v.shownKey(kv.Key); kv.Key == Foreign {
+	if kv.Key = v.shownKey(kv.Key); kv.Key == foreignKey {
 		kv.Value = ""
 	}
 	kv.Create, kv.Mod = v.shown(kv.Create), v.shown(kv.Mod)
@@ -191,7 +191,7 @@ func (v View) logged(r history.Request) *history.Request {
 	foreign := r.Kind == history.Compact && r.Revision <= v.Offset
 	shown := direction{revision: v.shown, span: func(key, end string) (string, string) {
 		key, end = v.shownSpan(key, end)
-		foreign = foreign || key == Foreign || end == Foreign
+		foreign = foreign || key == foreignKey || end == foreignKey
 		return key, end
 	}}.request(r)
 	if foreign {

@@ -126,8 +126,8 @@ type Count struct {
 // MostClients is the usual limit of a load's clients.
 const MostClients = 4000
 
-// ParseCount parses a count.
-func ParseCount(text string) (Count, error) {
+// parseCount parses a count.
+func parseCount(text string) (Count, error) {
 	first, limit, grows := strings.Cut(text, "..")
 	count, err := parseFixedCount(first)
 	if err != nil || !grows {
@@ -173,7 +173,7 @@ func (c Count) String() string {
 }
 
 // Set implements pflag.Value.
-func (c *Count) Set(text string) (err error) { *c, err = ParseCount(text); return err }
+func (c *Count) Set(text string) (err error) { *c, err = parseCount(text); return err }
 
 // Type implements pflag.Value.
 func (c *Count) Type() string { return "count" }

@@ -9,7 +9,7 @@ import (
 func TestForms(t *testing.T) {
 	size := func(s string) (string, error) { v, err := ParseSize(s); return v.String(), err }
 	rate := func(s string) (string, error) { v, err := ParseRate(s); return v.String(), err }
-	count := func(s string) (string, error) { v, err := ParseCount(s); return v.String(), err }
+	count := func(s string) (string, error) { v, err := parseCount(s); return v.String(), err }
 	duration := func(s string) (string, error) { v, err := ParseDuration(s); return FormatDuration(v), err }
 	span := func(s string) (string, error) { v, err := ParseSpan(s); return v.String(), err }
 	for _, c := range []struct {
@@ -85,7 +85,7 @@ func TestForms(t *testing.T) {
 func TestTooLarge(t *testing.T) {
 	size := func(s string) error { _, err := ParseSize(s); return err }
 	rate := func(s string) error { _, err := ParseRate(s); return err }
-	count := func(s string) error { _, err := ParseCount(s); return err }
+	count := func(s string) error { _, err := parseCount(s); return err }
 	duration := func(s string) error { _, err := ParseDuration(s); return err }
 	for _, c := range []struct {
 		parse func(string) error
@@ -125,8 +125,8 @@ func FuzzParse(f *testing.F) {
 				t.Errorf("rate %q: %v, then %v, %v", text, v, again, err)
 			}
 		}
-		if v, err := ParseCount(text); err == nil {
-			if again, err := ParseCount(v.String()); err != nil || again != v {
+		if v, err := parseCount(text); err == nil {
+			if again, err := parseCount(v.String()); err != nil || again != v {
 				t.Errorf("count %q: %v, then %v, %v", text, v, again, err)
 			}
 		}
@@ -142,11 +142,11 @@ func TestApproximate(t *testing.T) {
 }
 
 func TestCountsThatGrow(t *testing.T) {
-	if c, err := ParseCount("6n..500"); err != nil || c.For(3) != 18 || c.Most != 500 || c.String() != "6n..500" {
+	if c, err := parseCount("6n..500"); err != nil || c.For(3) != 18 || c.Most != 500 || c.String() != "6n..500" {
 		t.Errorf("got %+v, %v", c, err)
 	}
 	for _, text := range []string{"8..4", "8..", "..8", "8..9n", "1..2..3"} {
-		if c, err := ParseCount(text); err == nil {
+		if c, err := parseCount(text); err == nil {
 			t.Errorf("%s is read as %+v", text, c)
 		}
 	}

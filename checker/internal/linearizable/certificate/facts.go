@@ -40,8 +40,8 @@ type response struct {
 	watch int
 }
 
-// Watched takes a response of a watch. all says that the watch is one of all keys and all changes.
-func (o *Order) Watched(watch int, r *history.WatchResponse, all bool) {
+// watched takes a response of a watch. all says that the watch is one of all keys and all changes.
+func (o *Order) watched(watch int, r *history.WatchResponse, all bool) {
 	if len(r.Events) > 0 && o.fragments[watch] {
 		delete(o.fragments, watch)
 		o.continued(watch, r)

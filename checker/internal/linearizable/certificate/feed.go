@@ -64,7 +64,7 @@ func (f *Feed) Add(r history.Record) {
 		f.watch(r.Watch)
 	case r.Response != nil:
 		f.last = max(f.last, r.Response.At)
-		f.order.Watched(r.WatchID, r.Response, f.watches[r.WatchID].all)
+		f.order.watched(r.WatchID, r.Response, f.watches[r.WatchID].all)
 	}
 	if f.latest-f.horizon > slack+slack/16 { // now and then, and not for every record
 		f.handOn(f.latest - slack)
@@ -181,4 +181,4 @@ func (f *Feed) Finish() Outcome {
 func (f *Feed) Rules() Rules { return f.order.rules }
 
 // Through is the moment up to which everything that has returned is certified.
-func (f *Feed) Through() time.Duration { return f.order.Through(f.horizon) }
+func (f *Feed) Through() time.Duration { return f.order.through(f.horizon) }

@@ -105,7 +105,7 @@ func (o *Order) Take(ctx context.Context, p *history.Piece, news []history.Reque
 		o.firstNamed(&news[i])
 	}
 	for _, d := range p.Responses {
-		o.Watched(d.Watch.ID, d.WatchResponse, d.Watch.All())
+		o.watched(d.Watch.ID, d.WatchResponse, d.Watch.All())
 	}
 	o.flying = append(o.flying, p.Ops...)
 	sortByReturn(o.flying)
@@ -203,8 +203,8 @@ func (o *Order) Now() Outcome {
 	return o.Outcome()
 }
 
-// Through is the moment up to which everything that has returned is in order, if everything that had returned before horizon was added.
-func (o *Order) Through(horizon time.Duration) time.Duration {
+// through is the moment up to which everything that has returned is in order, if everything that had returned before horizon was added.
+func (o *Order) through(horizon time.Duration) time.Duration {
 	for i := range o.waiting {
 		horizon = min(horizon, o.waiting[i].op.Return)
 	}

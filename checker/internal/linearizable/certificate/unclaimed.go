@@ -25,7 +25,7 @@ func (o *Order) unclaimed(rev int64) bool {
 		return o.doubtful(rev, "responses and watch events disagree about it")
 	}
 	delete(o.facts, rev)
-	if Own(o.store, f.changes, o.rules) {
+	if own(o.store, f.changes, o.rules) {
 		o.foreign(rev, f.changes)
 		return true
 	}
@@ -44,8 +44,8 @@ func (o *Order) mayWait() int {
 	return leastBatch
 }
 
-// Own reports whether a store makes such changes by itself: the end of one lease, or keys that are not the clients'.
-func Own(v model.View, changes []model.Change, rules Rules) bool {
+// own reports whether a store makes such changes by itself: the end of one lease, or keys that are not the clients'.
+func own(v model.View, changes []model.Change, rules Rules) bool {
 	var lease int64
 	for i := range changes {
 		ch := &changes[i]

@@ -181,7 +181,7 @@ func (v *Verifier) step(s Step) {
 	}
 	op, before := s.Operation(), s.Revision
 	if op == nil {
-		if !Own(v.store, s.Changes, v.rules) {
+		if !own(v.store, s.Changes, v.rules) {
 			v.fail(nil, "revision %d was made by no operation", s.Revision)
 		}
 		v.apply(s.Revision, s.Changes)

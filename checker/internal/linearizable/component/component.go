@@ -9,8 +9,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
-// OpsLimit is the most operations of one component that are searched, because the search recurses once for each.
-const OpsLimit = 2 << 20
+// opsLimit is the most operations of one component that are searched, because the search recurses once for each.
+const opsLimit = 2 << 20
 
 // Op is one step of a component: a request with its answer, as far as they are about its keys.
 type Op struct {

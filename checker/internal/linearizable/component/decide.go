@@ -17,7 +17,7 @@ const (
 // Search looks for an order of the part's operations, and gives up after a number of dead ends. An order that it finds is carried out
 // again by other code. An error says that it did not hold. If there is no order, p.Due is an operation near the cause.
 func Search(ctx context.Context, p *Part, deadEnds int) (Verdict, error) {
-	if p.Lost != "" || len(p.Ops) > OpsLimit || ctx.Err() != nil {
+	if p.Lost != "" || len(p.Ops) > opsLimit || ctx.Err() != nil {
 		return Unknown, nil
 	}
 	problem := newProblem(p)
@@ -25,7 +25,7 @@ func Search(ctx context.Context, p *Part, deadEnds int) (Verdict, error) {
 	case got == Illegal:
 		p.Due = p.Ops[misfit].ID
 		return Illegal, nil
-	case got == Legal && p.Verify(order) == nil: // zones look only at values, and an answer may say more
+	case got == Legal && p.verify(order) == nil: // zones look only at values, and an answer may say more
 		return Legal, nil
 	}
 	s := newSearch(problem, min(deadEnds, Easy), deciding)
@@ -44,7 +44,7 @@ func Search(ctx context.Context, p *Part, deadEnds int) (Verdict, error) {
 	case Illegal:
 		p.Due, p.deadEnds = s.deepest.op, s.cache.size()
 	case Legal:
-		if err := p.Verify(s.order); err != nil {
+		if err := p.verify(s.order); err != nil {
 			return Unknown, fmt.Errorf("a linearization of %d operations failed verification: %w", len(p.Ops), err)
 		}
 	}
@@ -56,8 +56,8 @@ func (p *Part) Undecided() string {
 	switch {
 	case p.Lost != "":
 		return p.Lost
-	case len(p.Ops) > OpsLimit:
-		return fmt.Sprintf("%d operations exceed the search limit of %d", len(p.Ops), OpsLimit)
+	case len(p.Ops) > opsLimit:
+		return fmt.Sprintf("%d operations exceed the search limit of %d", len(p.Ops), opsLimit)
 	}
 	return "there are too many possible orders to search within the time and memory limits"
 }
@@ -79,7 +79,7 @@ func Explain(ctx context.Context, p *Part) (differs string) {
 // Reduce leaves few operations of a part without an order, which have none either. When ctx ends, it returns what it has by then.
 func Reduce(ctx context.Context, p *Part) *Part {
 	deadEnds := max(Easy, 2*p.deadEnds) // a smaller part may be as hard as the whole
-	return Shrink(ctx, p, func(p *Part) bool {
+	return shrink(ctx, p, func(p *Part) bool {
 		got, _ := Search(ctx, p, deadEnds)
 		return got == Illegal
 	})

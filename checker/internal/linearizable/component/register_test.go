@@ -157,7 +157,7 @@ func TestBruteForce(t *testing.T) {
 			t.Fatalf("seed %d: %v\n%s", seed, err, h)
 		}
 		byZones, order, _ := byZones(newProblem(p))
-		if byZones != Unknown && byZones != want || byZones == Legal && p.Verify(order) != nil {
+		if byZones != Unknown && byZones != want || byZones == Legal && p.verify(order) != nil {
 			t.Fatalf("seed %d: zones say %v, want %v\n%s", seed, byZones, want, h)
 		}
 		seen[fmt.Sprintf("%v, by zones %v", want, byZones)]++
@@ -262,7 +262,7 @@ func TestLateSwap(t *testing.T) {
 func TestNoTimeLeft(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	p, tries := onlyPart(lateSwap(500, 4)), 0
-	few := Shrink(ctx, p, func(*Part) bool {
+	few := shrink(ctx, p, func(*Part) bool {
 		tries++
 		cancel()
 		return false

@@ -58,9 +58,9 @@ func (r *replay) contents(all bool) string {
 	return strings.Join(list, ", ")
 }
 
-// Verify checks an order, which consists of places in the part's operations, with other code than the search: it has every answered
+// verify checks an order, which consists of places in the part's operations, with other code than the search: it has every answered
 // operation once, and one of unknown outcome at most once; it agrees with real time; and carrying it out gives every answer.
-func (p *Part) Verify(order []int) error {
+func (p *Part) verify(order []int) error {
 	placed := make([]bool, len(p.Ops))
 	r := newReplay(p)
 	for _, at := range order {

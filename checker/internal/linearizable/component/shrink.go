@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/model"
 )
 
-// Shrink returns few operations of the part that are still illegal. Every step keeps a legal history legal, so that the
+// shrink returns few operations of the part that are still illegal. Every step keeps a legal history legal, so that the
 // result's being illegal proves that the part is:
 //
 //   - a prefix in time, where what had not returned becomes unknown;
@@ -23,7 +23,7 @@ import (
 //
 // illegal decides; where it cannot, it says false. If the part itself is not illegal, it is returned as it is. When ctx ends,
 // Shrink returns the smallest part so far.
-func Shrink(ctx context.Context, p *Part, illegal func(*Part) bool) *Part {
+func shrink(ctx context.Context, p *Part, illegal func(*Part) bool) *Part {
 	s := &shrinking{part: p, illegal: illegal}
 	if len(p.Ops) > fewOps {
 		s.shortestPrefix(ctx)

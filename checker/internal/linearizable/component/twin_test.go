@@ -41,7 +41,7 @@ func allAgree(p *Part, want Verdict) error {
 			return fmt.Errorf("the search in mode %d says %v, want %v", mode, got, want)
 		}
 		if want == Legal {
-			if err := p.Verify(s.order); err != nil {
+			if err := p.verify(s.order); err != nil {
 				return err
 			}
 		}
@@ -103,8 +103,8 @@ func TestShrinkKeepsLegal(t *testing.T) {
 				}
 				return illegal
 			}
-			(&shrinking{part: p, illegal: keepsLegal}).shortSuffix(ctx) // which Shrink doesn't try on so few operations
-			few := Shrink(ctx, p, keepsLegal)
+			(&shrinking{part: p, illegal: keepsLegal}).shortSuffix(ctx) // which shrink doesn't try on so few operations
+			few := shrink(ctx, p, keepsLegal)
 			if !legal {
 				shrunk++
 				if Porcupine(ctx, few) != Illegal {

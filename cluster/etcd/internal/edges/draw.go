@@ -16,11 +16,11 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/program/rpc"
 )
 
-// Prefix begins all keys. It comes after those of Whitewater's own writes, so a range without an end leaves those alone.
-const Prefix = "~e/"
+// prefix begins all keys. It comes after those of Whitewater's own writes, so a range without an end leaves those alone.
+const prefix = "~e/"
 
-// Learner stands for the ID of a learner that an earlier request has added. The IDs of the real members are never drawn.
-const Learner = 7
+// learner stands for the ID of a learner that an earlier request has added. The IDs of the real members are never drawn.
+const learner = 7
 
 const (
 	// A lease with one of the longLeases doesn't expire during a run. Those that may are left out of lists.
@@ -36,15 +36,15 @@ var longLeases = []int64{7, 8, 1, -1, math.MaxInt64, math.MinInt64}
 
 // Requests only meet if they have the same few names, so fields usually get one of these values, by their own names.
 var (
-	keys       = []string{Prefix + "a", Prefix + "a", Prefix + "b", Prefix + "c", Prefix + "lock/7", Prefix + "lock/8"}
+	keys       = []string{prefix + "a", prefix + "a", prefix + "b", prefix + "c", prefix + "lock/7", prefix + "lock/8"}
 	usualTexts = map[protoreflect.Name][]string{
-		"key": keys, "range_end": {"", "", "", Prefix + "b", Prefix + "d"}, "value": {"v1", "v2"},
+		"key": keys, "range_end": {"", "", "", prefix + "b", prefix + "d"}, "value": {"v1", "v2"},
 		"name": {"x", "y"}, "user": {"x", "y"}, "role": {"x", "y"}, "password": {"secret"},
 		"peerURLs": {"http://127.0.0.1:0", "http://127.0.0.2:0"}, // nothing can listen on port 0
 	}
 	usualNumbers = map[protoreflect.Name][]int64{"ID": {7, 7, 8}, "lease": {0, 7, 8}, "TTL": {longTTL}}
 
-	edgeKeys    = []string{"", Prefix, Prefix + "\x00", Prefix + "a\x00", Prefix + "\xff\xff", Prefix + "x*40000"}
+	edgeKeys    = []string{"", prefix, prefix + "\x00", prefix + "a\x00", prefix + "\xff\xff", prefix + "x*40000"}
 	edgeTexts   = []string{"", "\x00", "x\x00", "X", "é", longText}
 	edgeValues  = []string{"", "\x00", "\xff", "x*40000", "x*1572864"}
 	edgeURLs    = []string{"", "x", "http://", "http://127.0.0.1:0/x*40000", "unix://"}
@@ -141,7 +141,7 @@ func (d drawing) text(f protoreflect.FieldDescriptor, edge bool) string {
 	switch f.Name() {
 	case "name":
 		if d.locking {
-			usual, edges = []string{Prefix + "lock"}, edgeKeys[1:]
+			usual, edges = []string{prefix + "lock"}, edgeKeys[1:]
 		}
 	case "key":
 		edges = edgeKeys

@@ -42,7 +42,7 @@ func TestEveryFieldOfEveryMethodIsDrawn(t *testing.T) {
 		}
 		called[c.Method.FullName()], called[c.Method.Parent().FullName()] = true, true
 		fieldsOf(c.Method.Input(), c.Request.ProtoReflect(), drawn)
-		if names := c.Names(); len(names) > 0 && strings.HasPrefix(names[0], "key ") && names[0] != "key " && names[0] < keyFact([]byte(Prefix)) {
+		if names := c.Names(); len(names) > 0 && strings.HasPrefix(names[0], "key ") && names[0] != "key " && names[0] < keyFact([]byte(prefix)) {
 			t.Errorf("%s may change Whitewater's own keys", line)
 		}
 	}

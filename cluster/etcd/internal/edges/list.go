@@ -26,7 +26,7 @@ func List(ctx context.Context, conn *grpc.ClientConn) (all listable.List, err er
 }
 
 func listKeys(ctx context.Context, conn *grpc.ClientConn, all *listable.List) error {
-	found, err := pb.NewKVClient(conn).Range(ctx, &pb.RangeRequest{Key: []byte(Prefix), RangeEnd: []byte(history.PrefixEnd(Prefix))})
+	found, err := pb.NewKVClient(conn).Range(ctx, &pb.RangeRequest{Key: []byte(prefix), RangeEnd: []byte(history.PrefixEnd(prefix))})
 	for _, kv := range found.GetKvs() {
 		if kv.Lease == 0 || slices.Contains(longLeases, kv.Lease) {
 			value := fmt.Sprintf("checksum %08x, revisions %d and %d, version %d, lease %d", crc32.ChecksumIEEE(kv.Value), kv.CreateRevision, kv.ModRevision, kv.Version, kv.Lease)
@@ -72,7 +72,7 @@ func neverStarted(m *pb.Member) bool {
 	return m.Name == "" && (m.IsLearner || slices.ContainsFunc(m.PeerURLs, func(url string) bool { return strings.HasSuffix(url, ":0") }))
 }
 
-// Resolve puts the real ID in place of Learner, if there is such a member.
+// Resolve puts the real ID in place of learner, if there is such a member.
 func (c Call) Resolve(ctx context.Context, conn *grpc.ClientConn) {
 	var id *uint64
 	switch r := c.Request.(type) {
@@ -83,7 +83,7 @@ func (c Call) Resolve(ctx context.Context, conn *grpc.ClientConn) {
 	case *pb.MemberPromoteRequest:
 		id = &r.ID
 	}
-	if id == nil || *id != Learner {
+	if id == nil || *id != learner {
 		return
 	}
 	found, _ := pb.NewClusterClient(conn).MemberList(ctx, &pb.MemberListRequest{})

@@ -119,7 +119,7 @@ func userFact(name string) string { return fmt.Sprintf("user %q", short(name)) }
 func roleFact(name string) string { return fmt.Sprintf("role %q", short(name)) }
 
 func memberFact(id uint64) string {
-	if id == Learner {
+	if id == learner {
 		return learnerFact
 	}
 	return fmt.Sprintf("member %016x", id)

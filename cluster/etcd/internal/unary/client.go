@@ -17,17 +17,17 @@ import (
 // MaxRequest is the maximum size of a request. A larger one might have to wait for the peer after a part was sent.
 const MaxRequest = 16 << 10
 
-// MaxToken is the maximum size of a token, because the headers of a call must fit into one frame.
-const MaxToken = 8 << 10
+// maxToken is the maximum size of a token, because the headers of a call must fit into one frame.
+const maxToken = 8 << 10
 
 // gRPC codes that this package returns itself.
 const (
-	Canceled          = 1
-	Unknown           = 2
-	DeadlineExceeded  = 4
-	ResourceExhausted = 8
-	Internal          = 13
-	Unavailable       = 14
+	codeCanceled          = 1
+	codeUnknown           = 2
+	codeDeadlineExceeded  = 4
+	codeResourceExhausted = 8
+	codeInternal          = 13
+	codeUnavailable       = 14
 )
 
 // Error is the error of a call: the server's status, or a code and message of this package.
@@ -97,10 +97,10 @@ func (c *Client) Close() error {
 func (c *Client) Do(ctx context.Context, call *Call) error {
 	call.reset()
 	if len(call.Request) > MaxRequest {
-		return &Error{ResourceExhausted, fmt.Sprintf("request has %d bytes; the maximum is %d", len(call.Request), MaxRequest)}
+		return &Error{codeResourceExhausted, fmt.Sprintf("request has %d bytes; the maximum is %d", len(call.Request), MaxRequest)}
 	}
-	if len(call.Token) > MaxToken {
-		return &Error{ResourceExhausted, fmt.Sprintf("token has %d bytes; the maximum is %d", len(call.Token), MaxToken)}
+	if len(call.Token) > maxToken {
+		return &Error{codeResourceExhausted, fmt.Sprintf("token has %d bytes; the maximum is %d", len(call.Token), maxToken)}
 	}
 	for {
 		conn, err := c.connection(ctx)
@@ -134,7 +134,7 @@ func (call *Call) reset() {
 // orTimeout turns a cancellation into a timeout if the deadline has passed. The server cancels a call at its deadline, which can be
 // noticed before the context ends.
 func orTimeout(ctx context.Context, err error) error {
-	if failure, ok := err.(*Error); ok && failure.Code == Canceled {
+	if failure, ok := err.(*Error); ok && failure.Code == codeCanceled {
 		if deadline, has := ctx.Deadline(); has && !time.Now().Before(deadline) {
 			return errTimeout()
 		}
@@ -142,14 +142,14 @@ func orTimeout(ctx context.Context, err error) error {
 	return err
 }
 
-func errTimeout() error { return &Error{DeadlineExceeded, "the deadline has passed"} }
+func errTimeout() error { return &Error{codeDeadlineExceeded, "the deadline has passed"} }
 
 // ended returns the error for a context that has ended.
 func ended(ctx context.Context) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return errTimeout()
 	}
-	return &Error{Canceled, "cancelled"}
+	return &Error{codeCanceled, "cancelled"}
 }
 
 // connection returns a connection that worked a moment ago.
@@ -161,7 +161,7 @@ func (c *Client) connection(ctx context.Context) (*conn, error) {
 		case ctx.Err() != nil:
 			return nil, ended(ctx)
 		case c.ctx.Err() != nil:
-			return nil, &Error{Canceled, "the client was closed"}
+			return nil, &Error{codeCanceled, "the client was closed"}
 		case c.conn != nil && !c.conn.isGone():
 			return c.conn, nil
 		}
@@ -170,7 +170,7 @@ func (c *Client) connection(ctx context.Context) (*conn, error) {
 			c.work.Go(c.connect)
 		}
 		if c.failed != nil {
-			return nil, &Error{Unavailable, c.failed.Error()}
+			return nil, &Error{codeUnavailable, c.failed.Error()}
 		}
 		changed := c.changed
 		c.mu.Unlock()
@@ -210,7 +210,7 @@ func (c *Client) connect() {
 
 // serve reads and writes until the connection ends or the client is closed.
 func (c *Client) serve(conn *conn) {
-	defer context.AfterFunc(c.ctx, func() { conn.fail(&Error{Canceled, "the client was closed"}) })()
+	defer context.AfterFunc(c.ctx, func() { conn.fail(&Error{codeCanceled, "the client was closed"}) })()
 	c.work.Go(conn.write)
 	conn.read()
 }

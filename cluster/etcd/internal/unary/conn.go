@@ -130,7 +130,7 @@ func (c *conn) write() {
 		runtime.Gosched()
 		for c.swap(&buffer) {
 			if _, err := c.net.Write(buffer); err != nil {
-				c.fail(&Error{Unavailable, err.Error()})
+				c.fail(&Error{codeUnavailable, err.Error()})
 			}
 		}
 	}

@@ -191,7 +191,7 @@ func TestAnswerCutAnywhere(t *testing.T) {
 	for cut := range words {
 		call := &Call{Method: echo}
 		var failure *Error
-		if err := raw(t, words[:cut], false).Do(within(t), call); !errors.As(err, &failure) || failure.Code != Unavailable || !call.Sent {
+		if err := raw(t, words[:cut], false).Do(within(t), call); !errors.As(err, &failure) || failure.Code != codeUnavailable || !call.Sent {
 			t.Errorf("cut at %d of %d: %v, sent %v", cut, len(words), err, call.Sent)
 		}
 	}

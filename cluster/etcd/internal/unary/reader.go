@@ -51,7 +51,7 @@ func (c *conn) read() {
 			if err == io.EOF {
 				err = io.ErrUnexpectedEOF
 			}
-			c.fail(&Error{Unavailable, "connection lost: " + err.Error()})
+			c.fail(&Error{codeUnavailable, "connection lost: " + err.Error()})
 			return
 		}
 	}
@@ -170,14 +170,14 @@ func (c *conn) reset(stream uint32, why http2.ErrCode) {
 	if call == nil {
 		return
 	}
-	code := uint32(Internal)
+	code := uint32(codeInternal)
 	switch why {
 	case http2.ErrCodeRefusedStream:
-		code = Unavailable
+		code = codeUnavailable
 	case http2.ErrCodeCancel:
-		code = Canceled
+		code = codeCanceled
 	case http2.ErrCodeEnhanceYourCalm:
-		code = ResourceExhausted
+		code = codeResourceExhausted
 	}
 	c.end(call, &Error{code, "the peer ended the stream: " + why.String()})
 }
@@ -187,7 +187,7 @@ func (c *conn) goAway(last uint32) {
 	c.gone = true
 	for stream, call := range c.streams {
 		if stream > last {
-			c.end(call, &Error{Unavailable, "the peer sent GOAWAY"})
+			c.end(call, &Error{codeUnavailable, "the peer sent GOAWAY"})
 		}
 	}
 	c.more()
@@ -260,15 +260,15 @@ func (call *Call) outcome() error {
 	switch {
 	case call.status != "200":
 		if s := call.status; s == "429" || s == "502" || s == "503" || s == "504" {
-			return &Error{Unavailable, "HTTP status " + s}
+			return &Error{codeUnavailable, "HTTP status " + s}
 		}
-		return &Error{Unknown, "HTTP status " + strconv.Quote(call.status)}
+		return &Error{codeUnknown, "HTTP status " + strconv.Quote(call.status)}
 	case call.code == "":
-		return &Error{Internal, "the peer ended the stream without a status"}
+		return &Error{codeInternal, "the peer ended the stream without a status"}
 	case call.code != "0":
 		code, err := strconv.ParseUint(call.code, 10, 32)
 		if err != nil || code == 0 {
-			return &Error{Unknown, "status " + strconv.Quote(call.code)}
+			return &Error{codeUnknown, "status " + strconv.Quote(call.code)}
 		}
 		message, err := url.PathUnescape(call.message)
 		if err != nil {
@@ -277,7 +277,7 @@ func (call *Call) outcome() error {
 		return &Error{uint32(code), message}
 	case len(call.body) < messagePrefix || call.body[0] != 0 ||
 		int(binary.BigEndian.Uint32(call.body[1:])) != len(call.body)-messagePrefix:
-		return &Error{Internal, "the response is not a single message"}
+		return &Error{codeInternal, "the response is not a single message"}
 	}
 	call.Response = call.body[messagePrefix:]
 	return nil

@@ -281,7 +281,7 @@ func TestAbandon(t *testing.T) {
 	go func() { <-got; cancel(); close(next) }()
 	call := &Call{Method: echo}
 	var failure *Error
-	if err := c.Do(ctx, call); !errors.As(err, &failure) || failure.Code != Canceled || !call.Sent {
+	if err := c.Do(ctx, call); !errors.As(err, &failure) || failure.Code != codeCanceled || !call.Sent {
 		t.Fatalf("%v, sent %v", err, call.Sent)
 	}
 	if err := c.Do(within(t), call); err != nil || string(call.Response) != "in time" {
@@ -350,7 +350,7 @@ func TestToken(t *testing.T) {
 		}
 	})
 	call := &Call{Method: echo}
-	for _, size := range []int{0, 1, 126, 127, 128, 254, 255, 700, MaxToken} {
+	for _, size := range []int{0, 1, 126, 127, 128, 254, 255, 700, maxToken} {
 		call.Token = strings.Repeat("t", size)
 		if err := c.Do(within(t), call); err != nil {
 			t.Fatalf("%d bytes: %v", size, err)
@@ -401,9 +401,9 @@ func TestClosesAfterGoAway(t *testing.T) {
 }
 
 func TestCancellationAfterTheDeadlineIsATimeout(t *testing.T) {
-	for left, want := range map[time.Duration]uint32{-time.Second: DeadlineExceeded, time.Hour: Canceled} {
+	for left, want := range map[time.Duration]uint32{-time.Second: codeDeadlineExceeded, time.Hour: codeCanceled} {
 		ctx, cancel := context.WithTimeout(t.Context(), left)
-		got, _ := errors.AsType[*Error](orTimeout(ctx, &Error{Canceled, "the peer ended the stream"}))
+		got, _ := errors.AsType[*Error](orTimeout(ctx, &Error{codeCanceled, "the peer ended the stream"}))
 		cancel()
 		if got.Code != want {
 			t.Errorf("with %v left: got %v", left, got)

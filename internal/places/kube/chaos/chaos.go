@@ -45,8 +45,8 @@ const (
 	askEvery       = 50 * time.Millisecond
 )
 
-// ErrMissing says that a fault needs Chaos Mesh.
-var ErrMissing = errors.New("the Kubernetes cluster has no Chaos Mesh: install it (https://chaos-mesh.org/docs/production-installation-using-helm/)")
+// errMissing says that a fault needs Chaos Mesh.
+var errMissing = errors.New("the Kubernetes cluster has no Chaos Mesh: install it (https://chaos-mesh.org/docs/production-installation-using-helm/)")
 
 // start creates a fault, and returns its name when Chaos Mesh has carried it out. Otherwise, the fault is removed.
 func (m *Mesh) start(ctx context.Context, f fault) (name string, err error) {
@@ -59,7 +59,7 @@ func (m *Mesh) start(ctx context.Context, f fault) (name string, err error) {
 	}
 	serves, err := m.API.Serves(ctx, version, f.resource())
 	if err == nil && !serves {
-		err = ErrMissing
+		err = errMissing
 	}
 	if err != nil {
 		return "", err

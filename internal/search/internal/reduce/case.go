@@ -105,7 +105,7 @@ const (
 	ProgramSection  = "program"
 	RequestsSection = "requests"
 	FaultsSection   = "faults"
-	ScriptSection   = "script"
+	scriptSection   = "script"
 )
 
 // Sections returns those parts of the case that have any lines.
@@ -118,7 +118,7 @@ func (c Case) Sections() []Section {
 		{ProgramSection, "program step", c.Load.Program},
 		{RequestsSection, "request", c.Load.Requests},
 		{FaultsSection, "fault", faults},
-		{ScriptSection, "script line", c.Faults.Script},
+		{scriptSection, "script line", c.Faults.Script},
 	}, func(s Section) bool { return len(s.Lines) == 0 })
 }
 

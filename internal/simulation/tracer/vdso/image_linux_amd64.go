@@ -16,13 +16,13 @@ const (
 	// Address is where every program has the library. The sanitizers of LLVM and Go allow application memory there.
 	Address = 0x7f00_0000_0000
 	// Size is that of both pages.
-	Size = 2 * ClockOffset
-	// ClockOffset is the position of the Clock.
-	ClockOffset = 0x1000
+	Size = 2 * clockOffset
+	// clockOffset is the position of the Clock.
+	clockOffset = 0x1000
 	// StubAddress has a ptrace.Stub.
-	StubAddress = Address + ClockOffset - 16
+	StubAddress = Address + clockOffset - 16
 
-	clockAddress = Address + ClockOffset
+	clockAddress = Address + clockOffset
 )
 
 // PreemptCall is the number of the system call that a thread makes when the clock has reached Clock.Limit.
@@ -105,7 +105,7 @@ func Write(memory []byte) *Clock {
 	copy(im.names[:], names)
 	copy(memory, ptrace.Bytes(&im))
 	copy(memory[StubAddress-Address:], ptrace.Stub)
-	return (*Clock)(unsafe.Pointer(&memory[ClockOffset]))
+	return (*Clock)(unsafe.Pointer(&memory[clockOffset]))
 }
 
 func (im *image) addHeaders() {
@@ -116,7 +116,7 @@ func (im *image) addHeaders() {
 	}
 	at, size := uint64(unsafe.Offsetof(im.dynamic)), uint64(unsafe.Sizeof(im.dynamic))
 	im.segments = [...]elf.Prog64{
-		{Type: uint32(elf.PT_LOAD), Flags: uint32(elf.PF_R | elf.PF_X), Filesz: ClockOffset, Memsz: ClockOffset, Align: ClockOffset},
+		{Type: uint32(elf.PT_LOAD), Flags: uint32(elf.PF_R | elf.PF_X), Filesz: clockOffset, Memsz: clockOffset, Align: clockOffset},
 		{Type: uint32(elf.PT_DYNAMIC), Flags: uint32(elf.PF_R), Off: at, Vaddr: at, Filesz: size, Memsz: size, Align: 8},
 	}
 	im.dynamic = [...]elf.Dyn64{

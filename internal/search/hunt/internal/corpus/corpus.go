@@ -71,8 +71,8 @@ func (c *Coverage) Update(runs int) {
 	}
 }
 
-// Rare reports whether the build has a function, and at most every second run has entered it.
-func (c *Coverage) Rare(function string) bool {
+// rare reports whether the build has a function, and at most every second run has entered it.
+func (c *Coverage) rare(function string) bool {
 	runs, has := c.Entered[function]
 	return has && 2*runs <= c.Runs
 }
@@ -87,7 +87,7 @@ type point struct {
 func (c *Corpus) points(e *Entry) iter.Seq2[point, int] {
 	return func(yield func(point, int) bool) {
 		for _, function := range e.Functions {
-			if c.coverage.Rare(function) && !yield(point{function: function}, c.coverage.Entered[function]) {
+			if c.coverage.rare(function) && !yield(point{function: function}, c.coverage.Entered[function]) {
 				return
 			}
 		}

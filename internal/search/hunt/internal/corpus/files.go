@@ -87,7 +87,7 @@ func (c *Corpus) Save() error {
 		delete(stale, e.Name)
 		if unsaved(e) {
 			s := *e.Scenario
-			s.Hunt.Reached = linesOf(slices.DeleteFunc(slices.Clone(e.Functions), func(function string) bool { return !c.coverage.Rare(function) }))
+			s.Hunt.Reached = linesOf(slices.DeleteFunc(slices.Clone(e.Functions), func(function string) bool { return !c.coverage.rare(function) }))
 			errs, c.stored[e.Name] = append(errs, campaign.Save(c.path(e.Name), s.Brief())), true
 		}
 	}
