@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path"
 	"slices"
 	"strings"
 )
@@ -61,13 +60,3 @@ func hiddenNames(s *source, t *ast.InterfaceType) (hidden []ast.Expr) {
 }
 
 func isInternal(dir string) bool { return slices.Contains(strings.Split(dir, "/"), "internal") }
-
-// importedAs returns the directory of the package of this module that a file imports under a name, or "".
-func importedAs(s *source, name string) string {
-	for _, imp := range s.file.Imports {
-		if dir, ours := strings.CutPrefix(literal(imp.Path), Module); ours && path.Base(dir) == name {
-			return dir
-		}
-	}
-	return ""
-}
