@@ -28,11 +28,10 @@ const (
 	clientLogFile = "client.log"
 	clientsFolder = "clients" // what client programs wrote to stderr
 
-	commandsFolder = faults.CommandsFolder  // the output of the commands of faults: 0.log for the first step of the schedule
-	generatorsLog  = load.GeneratorsLog     // what load generators wrote to stderr, if anything
-	fileLogFile    = powercut.FileLogFile   // what the members did to their files, if the run checks power cuts
-	powerCutsFile  = powercut.PowerCutsFile // what power cuts would have left of each member's data
-	ActivitiesFile = survey.ActivitiesFile  // the FileActivities of a simulated run with overtime
+	commandsFolder = faults.CommandsFolder // the output of the commands of faults: 0.log for the first step of the schedule
+	generatorsLog  = load.GeneratorsLog    // what load generators wrote to stderr, if anything
+	fileLogFile    = powercut.FileLogFile  // what the members did to their files, if the run checks power cuts
+	ActivitiesFile = survey.ActivitiesFile // the FileActivities of a simulated run with overtime
 )
 
 // Config is one run to be carried out. Scenario, Driver, and Store are required.

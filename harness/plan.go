@@ -16,9 +16,6 @@ import (
 // Plan is what is done to a running cluster, with every choice made.
 type Plan = plans.Plan
 
-// maxGenerators is the maximum number of load generators.
-const maxGenerators = plans.MaxGenerators
-
 // Resolve makes every choice that a scenario leaves to its seed. run tells this run's values from any other's.
 func Resolve(s *scenarios.Scenario, run string) (Plan, error) { return plans.Resolve(s, run) }
 

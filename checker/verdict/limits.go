@@ -154,12 +154,3 @@ func (lim Limits) Forget() {
 func (lim Limits) Rules(h *history.History) certificate.Rules {
 	return Share(lim, "rules", func() (certificate.Rules, bool) { return certificate.RulesOf(h), true })
 }
-
-// order is a whole history by its revisions. One that a limit cut short is not shared.
-func (lim Limits) order(ctx context.Context, h *history.History) certificate.Outcome {
-	return Share(lim, "order", func() (certificate.Outcome, bool) {
-		order := certificate.NewOrder(lim.Rules(h), len(h.Watches) > 0)
-		order.Take(ctx, h.Piece(), nil)
-		return order.Outcome(), ctx.Err() == nil
-	})
-}

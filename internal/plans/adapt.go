@@ -60,13 +60,13 @@ func Serialize(p *Plan, members int) (warnings []string) {
 		"raise --conns, or make the client program concurrent", p.Meta.Clients, asked)}
 }
 
-// MaxGenerators is the maximum number of load generators.
-const MaxGenerators = 64
+// maxGenerators is the maximum number of load generators.
+const maxGenerators = 64
 
 // Divisible returns an error if a scenario's load can't be divided among so many load generators.
 func Divisible(s *scenarios.Scenario, generators int) error {
-	if generators < 1 || generators > MaxGenerators {
-		return fmt.Errorf("%d load generators: expected 1 to %d", generators, MaxGenerators)
+	if generators < 1 || generators > maxGenerators {
+		return fmt.Errorf("%d load generators: expected 1 to %d", generators, maxGenerators)
 	}
 	loads, err := loadsOf(s, "")
 	if err != nil || generators == 1 {

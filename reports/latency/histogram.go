@@ -155,22 +155,3 @@ func (h *Histogram) Mean() time.Duration {
 
 // StdDev is the standard deviation.
 func (h *Histogram) StdDev() time.Duration { return time.Duration(h.dense.StdDev()) }
-
-// point is one point of a percentile curve.
-type point struct {
-	Quantile float64 // 0 to 1
-	At       time.Duration
-	Count    int64 // durations up to here
-}
-
-// curve is the percentile distribution, with ticks points for each halving of the distance to 1.
-func (h *Histogram) curve(ticks int) []point {
-	if h.Count() == 0 {
-		return nil
-	}
-	var points []point
-	for _, b := range h.dense.CumulativeDistributionWithTicks(int32(ticks)) {
-		points = append(points, point{b.Quantile / 100, time.Duration(b.ValueAt), b.Count})
-	}
-	return points
-}

@@ -37,14 +37,6 @@ func (f Face) String() string {
 	return "due"
 }
 
-// origin is how reports name the moment, after "from".
-func (f Face) origin() string {
-	if f == Send {
-		return "sending"
-	}
-	return "the planned start"
-}
-
 // Faces are both readings, the honest one first.
 var Faces = []Face{Due, Send}
 
