@@ -196,9 +196,12 @@ func (h Hit) NoteHeldBack() {
 // Scripted reports whether the fault sends requests of its own, at the right moments. Others would disturb it.
 func (h Hit) Scripted() bool { return h.course != nil }
 
+// unlisted returns the steps that a schedule may have, but that All doesn't offer.
+func unlisted() []Fault { return []Fault{script, userCommand, checkpoint, progressCheck, burst} }
+
 // Find returns the fault with this name.
 func Find(name string) (Fault, error) {
-	for _, faults := range [][]Fault{All, {script, userCommand, checkpoint, progressCheck, burst}} {
+	for _, faults := range [][]Fault{All, unlisted()} {
 		for i := range faults {
 			if faults[i].Name == name {
 				return faults[i], nil
