@@ -69,6 +69,6 @@ func locate(t *testing.T, pkg string) (string, error) {
 	if path := gomod.Locate(t.Context(), dir, pkg); path != "" {
 		return path, nil
 	}
-	t.Logf("%s isn't in a module that can be built by itself, so it gets the dependencies of the test's module", pkg)
+	t.Logf("%s gets the dependencies of the test's module, because that replaces one of them, or because its own module can't be built alone", pkg)
 	return pkg, nil
 }

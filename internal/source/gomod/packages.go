@@ -1,6 +1,7 @@
 package gomod
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"go/build"
@@ -62,28 +63,48 @@ func inEnclosingModule(dir, importPath string) string {
 }
 
 func inRequiredModule(ctx context.Context, dir, importPath string) string {
-	list := exec.CommandContext(ctx, "go", "list", "-find", "-json=Dir,Module", "--", importPath)
+	list := exec.CommandContext(ctx, "go", "list", "-deps", "-json=Dir,Module", "--", importPath)
 	list.Dir = dir
-	var listed struct {
-		Dir    string
-		Module listedModule
-	}
 	out, err := list.Output()
-	if err != nil || json.Unmarshal(out, &listed) != nil || !listed.Module.standsAlone() {
+	if err != nil {
 		return ""
 	}
-	return listed.Dir
+	var pkg listedPackage // the last one is the one that was named
+	var replaced []string
+	for packages := json.NewDecoder(bytes.NewReader(out)); packages.More(); {
+		pkg = listedPackage{}
+		if packages.Decode(&pkg) != nil {
+			return ""
+		}
+		if pkg.Module.Main || pkg.Module.Replace != nil {
+			replaced = append(replaced, pkg.Module.Path)
+		}
+	}
+	if !pkg.Module.standsAlone(replaced) {
+		return ""
+	}
+	return pkg.Dir
+}
+
+// listedPackage is a package as go list describes it.
+type listedPackage struct {
+	Dir    string
+	Module listedModule
 }
 
 // listedModule is a module as go list describes it.
 type listedModule struct {
-	Dir string // "" if it is vendored
-	Sum string // "" unless it was downloaded
+	Path    string
+	Main    bool // it is the module that was asked, or a part of its workspace
+	Replace *listedModule
+	Dir     string // "" if it is vendored
+	Sum     string // "" unless it was downloaded
 }
 
 // standsAlone reports whether a module has all that a build needs. A download leaves out vendored packages and the other modules of its
-// repository, and may lack a go.sum.
-func (m listedModule) standsAlone() bool {
+// repository, and may lack a go.sum. By itself, a module would also be built without the user's own versions of the replaced modules, which
+// are then what the user wants to test.
+func (m listedModule) standsAlone(replaced []string) bool {
 	dir := m.Dir
 	isIncomplete := m.Sum != "" && (exists(filepath.Join(dir, "vendor")) || exists(filepath.Join(dir, "go.work")))
 	if dir == "" || isIncomplete {
@@ -103,8 +124,11 @@ func (m listedModule) standsAlone() bool {
 	isDownloaded := func(r *modfile.Require) bool {
 		return !slices.ContainsFunc(file.Replace, func(by *modfile.Replace) bool { return by.Old.Path == r.Mod.Path && by.New.Version == "" })
 	}
+	isOnlyReplacedByUser := func(path string) bool {
+		return path != m.Path && !slices.ContainsFunc(file.Replace, func(by *modfile.Replace) bool { return by.Old.Path == path })
+	}
 	lacksSums := slices.ContainsFunc(file.Require, isDownloaded) && !exists(filepath.Join(dir, "go.sum"))
-	return !lacksSums && !slices.ContainsFunc(file.Replace, isMissing)
+	return !lacksSums && !slices.ContainsFunc(file.Replace, isMissing) && !slices.ContainsFunc(replaced, isOnlyReplacedByUser)
 }
 
 func exists(path string) bool {

@@ -24,15 +24,24 @@ func TestPackagesAreBuiltInTheirOwnModules(t *testing.T) {
 go 1.26
 require (
 	example.com/other v0.0.0
+	example.com/raft v0.0.0
+	example.com/user v0.0.0
 	example.com/part v0.0.0
 )
 replace example.com/other => ../../other
 replace example.com/part => ../../part
+replace example.com/raft => ../../raft
+replace example.com/user => ../../user
 `,
 		"other/go.mod":  "module example.com/other\n",
 		"other/main.go": "package main\n",
 		"part/go.mod":   "module example.com/part\nreplace example.com/api => ../api\n",
 		"part/main.go":  "package main\n",
+		"raft/go.mod":   "module example.com/raft\n",
+		"raft/raft.go":  "package raft\n",
+		"user/go.mod":   "module example.com/user\nrequire example.com/raft v0.0.0\n", // by itself, it would get the published library
+		"user/go.sum":   "",
+		"user/main.go":  "package main\nimport _ \"example.com/raft\"\n",
 	} {
 		files[name] = &fstest.MapFile{Data: []byte(text)}
 	}
@@ -53,7 +62,7 @@ replace example.com/part => ../../part
 			t.Errorf("%s is built as %q in %s, want %q in %s", c.pkg, name, home, c.name, c.home)
 		}
 	}
-	for _, pkg := range []string{"example.com/part", "example.com/kv/missing", "example.com/kvx"} {
+	for _, pkg := range []string{"example.com/part", "example.com/user", "example.com/kv/missing", "example.com/kvx"} {
 		if path := Locate(t.Context(), dir, pkg); path != "" {
 			t.Errorf("%s can't be built by itself, but is located at %s", pkg, path)
 		}
@@ -66,7 +75,7 @@ func TestADownloadLacksItsVendoredPackages(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkout, download := listedModule{Dir: dir}, listedModule{Dir: dir, Sum: "h1:sum"}
-	if !checkout.standsAlone() || download.standsAlone() {
-		t.Errorf("the checkout stands alone: %v; the download: %v", checkout.standsAlone(), download.standsAlone())
+	if !checkout.standsAlone(nil) || download.standsAlone(nil) {
+		t.Errorf("the checkout stands alone: %v; the download: %v", checkout.standsAlone(nil), download.standsAlone(nil))
 	}
 }
