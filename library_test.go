@@ -87,6 +87,11 @@ func TestTheDefaultRunHasAStorm(t *testing.T) {
 	changes := map[string]func(*scenarios.Scenario){
 		"seed":   func(s *scenarios.Scenario) { s.Seed, s.Faults.Overtime = 1, time.Minute },
 		"faults": func(s *scenarios.Scenario) { s.Faults.Random = []string{"pause"} },
+		"steps": func(s *scenarios.Scenario) {
+			if scenarios.IsTargetFile(s.Target.Name) { // Change only sees the real scenario
+				s.Faults.At = []scenarios.Step{{Do: "pause", T: time.Second, For: time.Second}}
+			}
+		},
 	}
 	if name := os.Getenv(caseVariable); name != "" {
 		runner.SkipProbes = true
@@ -98,6 +103,7 @@ func TestTheDefaultRunHasAStorm(t *testing.T) {
 		{"none", "-test.timeout=10m", "storm: true"},
 		{"seed", "-test.timeout=10m", "storm: true"},
 		{"faults", "-test.timeout=10m", "storm: false"},
+		{"steps", "-test.timeout=10m", "storm: false"},
 		{"none", "-test.short", "storm: false"},
 		{"none", "-test.timeout=100s", "are left out, because they need 2m0s"},
 	} {

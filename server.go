@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/source/gomod"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // amendment returns a function that gives a store the test's server and variables.
@@ -36,12 +37,25 @@ func (c Config) amendment(t *testing.T, r *runner.Runner) (amend func(*target.St
 // simulatedPackage returns the package that a simulation builds. If the test chooses a version, an import path stays as it is, because
 // that version replaces a requirement of the target file's module.
 func (c Config) simulatedPackage(t *testing.T, r *runner.Runner) (string, error) {
-	store, err := r.ReadStore(cmp.Or(c.Target, defaultTarget))
-	choosesVersion := err == nil && store.Simulate.Version != "" || c.preview(r).Target.Binary != ""
-	if choosesVersion && c.Build[0] != '.' {
+	if c.Build[0] != '.' && c.choosesVersion(r) {
 		return c.Build, nil
 	}
 	return locate(t, c.Build)
+}
+
+// choosesVersion reports whether the target file or the scenario names a version of the server. Errors in either are reported later.
+func (c Config) choosesVersion(r *runner.Runner) bool {
+	if store, err := r.ReadStore(cmp.Or(c.Target, defaultTarget)); err == nil && store.Simulate.Version != "" {
+		return true
+	}
+	s, err := r.Load(cmp.Or(c.Scenario, scenarios.DefaultName))
+	if err != nil {
+		return false
+	}
+	if c.Change != nil {
+		c.Change(s)
+	}
+	return s.Target.Binary != ""
 }
 
 // build builds a program in its own module, and returns its path.

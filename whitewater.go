@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,7 +41,7 @@ type Config struct {
 	// directory of such files, is run as a regression test, which decides itself how many seeds it needs, and whether they are simulated
 	// (docs/FINDINGS.md).
 	Scenario string
-	// Change changes the scenario before it runs; nil = it runs as it is.
+	// Change changes the scenario before it runs; nil = it runs as it is. It may be called more than once.
 	Change func(*scenarios.Scenario)
 	// Accepted are files of accepted findings, which don't fail the test (docs/FINDINGS.md); "known" stands for the built-in list of
 	// etcd's bugs.
@@ -172,7 +171,7 @@ func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, 
 		}
 		harness.DrawSeed(s)
 	}}
-	req.Default = c.isDefaultRun(t, r)
+	req.Default = c.isDefaultRun(t)
 	if c.Driver.Launch != nil {
 		r.Drivers = []cluster.Driver{c.Driver}
 	} else {
@@ -186,8 +185,8 @@ func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, 
 }
 
 // isDefaultRun reports whether the test gets what the program adds to a run without a scenario: a storm, a crash of all members, and lists.
-func (c Config) isDefaultRun(t *testing.T, r *runner.Runner) bool {
-	if c.Scenario != "" || c.Driver.Launch != nil || testing.Short() || c.changesLoadOrFaults(r) {
+func (c Config) isDefaultRun(t *testing.T) bool {
+	if c.Scenario != "" || c.Driver.Launch != nil || testing.Short() {
 		return false
 	}
 	if deadline, ok := t.Deadline(); ok && time.Until(deadline) < defaultRunTime {
@@ -195,25 +194,6 @@ func (c Config) isDefaultRun(t *testing.T, r *runner.Runner) bool {
 		return false
 	}
 	return true
-}
-
-// changesLoadOrFaults reports whether Change does more to them than to allow overtime.
-func (c Config) changesLoadOrFaults(r *runner.Runner) bool {
-	original, changed := Config{}.preview(r), c.preview(r)
-	changed.Faults.Overtime = original.Faults.Overtime
-	return !reflect.DeepEqual(changed.Load, original.Load) || !reflect.DeepEqual(changed.Faults, original.Faults)
-}
-
-// preview returns the scenario as Change leaves it. If its file has errors, which are reported later, it returns the default settings.
-func (c Config) preview(r *runner.Runner) *scenarios.Scenario {
-	s, err := r.Load(cmp.Or(c.Scenario, scenarios.DefaultName))
-	if err != nil {
-		return scenarios.Default()
-	}
-	if c.Change != nil {
-		c.Change(s)
-	}
-	return s
 }
 
 // fitTime fits the load into the test's time.

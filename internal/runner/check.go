@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
@@ -169,10 +171,31 @@ func (r *Runner) Apply(req *Request, s *scenarios.Scenario) error {
 	if req.Has("load.keys.live") && s.Load.Locks == 0 && keysAreLocks(s) {
 		s.Load.Locks, s.Load.Keys.Live = s.Load.Keys.Live, 0
 	}
-	if req.Adapt != nil {
+	req.adapt(s)
+	return failure.Usage(wrong)
+}
+
+// adapt calls Adapt. If that changes the load or the faults, it has chosen them, and so they no longer follow the store.
+func (req *Request) adapt(s *scenarios.Scenario) {
+	switch {
+	case req.Adapt == nil:
+	case req.Default:
+		before := loadAndFaults(s)
+		req.Adapt(s)
+		req.Default = maps.Equal(before, loadAndFaults(s))
+	default:
 		req.Adapt(s)
 	}
-	return failure.Usage(wrong)
+}
+
+// loadAndFaults returns the settings of those, apart from the overtime.
+func loadAndFaults(s *scenarios.Scenario) map[string]string {
+	settings := s.Settings()
+	maps.DeleteFunc(settings, func(path, _ string) bool {
+		section, _, _ := strings.Cut(path, ".")
+		return section != "load" && section != "faults" || path == "faults.overtime"
+	})
+	return settings
 }
 
 // keysAreLocks reports whether a scenario's locks are the only keys whose number --live-keys could mean.
