@@ -42,6 +42,8 @@ type Plan struct {
 	Observe bool
 	// Evidence reads the members' logs and files after the run.
 	Evidence bool
+	// PowerCuts says that the members' files will be checked for what power cuts would have left.
+	PowerCuts bool
 	// Settle bounds the wait for convergence after healing.
 	Settle time.Duration
 

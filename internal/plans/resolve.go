@@ -40,7 +40,8 @@ func Resolve(s *scenarios.Scenario, run string) (Plan, error) {
 	plan := Plan{
 		Loads: loads, Warmup: s.Load.Warmup, Duration: s.Load.Duration, Overtime: s.Faults.Overtime, Timeout: s.Load.Timeout,
 		Schedule: schedule, Script: script, Seed: seed.Seed(s.Seed), Serializable: s.Load.Consistency == "s", Settle: history.TimeToRecover,
-		Observe: !s.Target.Direct, Evidence: s.Checker.Evidence, Random: len(s.Faults.At)+len(s.Faults.Script) == 0,
+		Observe: !s.Target.Direct, Evidence: s.Checker.Evidence, PowerCuts: s.Checker.PowerCuts,
+		Random: len(s.Faults.At)+len(s.Faults.Script) == 0,
 		Meta: history.Meta{
 			Run: run, Scenario: s.Name, Target: s.Target.Name, Seed: s.Seed,
 			Consistency: s.Load.Consistency, Level: s.Load.Level, Judge: s.Load.Judge, Rate: MeanRate(s.Load),

@@ -52,16 +52,18 @@ func accountForFiles(run *live.Run, all []history.Evidence) {
 	}
 }
 
-// accountForSyncs keeps a run from passing if a member's disk may have synced more than the member asked for.
+// accountForSyncs keeps a run that tests power losses from passing if a member's disk may have synced more than the member asked for.
 func accountForSyncs(run *live.Run) {
 	if run.Cluster.Disks == nil {
 		return
 	}
 	for _, node := range run.Cluster.Nodes {
-		if run.Cluster.Disks.Events(node).UnknownRanges {
+		cutsPower := func(f history.Fault) bool { return f.Does(history.CutsPower) && slices.Contains(f.Nodes, node) }
+		matters := run.Plan.PowerCuts || slices.ContainsFunc(run.Rec.Faults(), cutsPower)
+		if matters && run.Cluster.Disks.Events(node).UnknownRanges {
 			run.Rec.AddCoverage(history.Coverage{Name: "sync-ranges", Node: node, Needed: 1,
-				Gap: fmt.Sprintf("Whitewater may not trace %s, so it can't see which part of a mapped file is synced; "+
-					"lower kernel.yama.ptrace_scope, or use --simulate", node)})
+				Gap: fmt.Sprintf("Whitewater may not trace %s (kernel.yama.ptrace_scope, or PR_SET_DUMPABLE), "+
+					"so it can't see which part of a mapped file is synced; allow that, or use --simulate", node)})
 		}
 	}
 }

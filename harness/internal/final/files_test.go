@@ -51,12 +51,20 @@ func (untracedDisks) Events(node history.NodeID) cluster.DiskEvents {
 	return cluster.DiskEvents{UnknownRanges: node == "n2"}
 }
 
-func TestUnknownSyncRangesBlockARun(t *testing.T) {
-	withModel(t, "untraced", func(t *testing.T, m *modelStore) {
-		m.Cluster.Disks = untracedDisks{}
-		expect(t, "error", Collect(t.Context(), m.Run, false), nil)
-		if gaps := m.gaps(); !strings.HasPrefix(gaps, "Whitewater may not trace n2,") {
-			t.Errorf("the gaps are %q", gaps)
-		}
-	})
+func TestUnknownSyncRangesBlockAPowerLoss(t *testing.T) {
+	for name, c := range map[string]struct {
+		effect            history.Effect
+		powerCuts, blocks bool
+	}{
+		"a power loss":        {effect: history.CutsPower, blocks: true},
+		"computed power cuts": {effect: history.Kills, powerCuts: true, blocks: true},
+		"a slow disk":         {effect: history.SlowsDisk},
+	} {
+		withModel(t, name, func(t *testing.T, m *modelStore) {
+			m.Cluster.Disks, m.Plan.PowerCuts = untracedDisks{}, c.powerCuts
+			m.Rec.AddFault(history.Fault{Nodes: []history.NodeID{"n1", "n2"}, Effects: []history.Effect{c.effect}})
+			expect(t, "error", Collect(t.Context(), m.Run, false), nil)
+			expect(t, "blocked", strings.HasPrefix(m.gaps(), "Whitewater may not trace n2 "), c.blocks)
+		})
+	}
 }
