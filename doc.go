@@ -34,7 +34,7 @@
 // To test etcd, use the Driver of package cluster/etcd, and set s.Target.Binary to the server. For the built-in etcd, leave that empty.
 //
 // Some faults need a helper process, for which the program starts itself again. A helper never reaches main or TestMain, and needs no
-// setup. It may run the initializers of packages that don't import Whitewater, so those shouldn't have side effects.
+// setup. It may run the initializers of other packages that your test imports, so those shouldn't have side effects.
 //
 // # A custom fault
 //

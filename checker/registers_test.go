@@ -45,7 +45,7 @@ func hasDetail(r Result, text string) bool {
 }
 
 // A stream without revisions gets Porcupine's verdict, and a counterexample that is about as short as that of the search.
-func TestRegistersInPiecesAgreePorcupine(t *testing.T) {
+func TestRegistersInPiecesAgreeWithPorcupine(t *testing.T) {
 	rounds, violations, searched := tier.Rounds(600, 30_000), 0, 0
 	for seed := range uint64(rounds) {
 		rng := rand.New(rand.NewPCG(seed, 41))

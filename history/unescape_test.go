@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestEscapedStringsAgreeEncodingJSON(t *testing.T) {
+func TestEscapedStringsAgreeWithEncodingJSON(t *testing.T) {
 	for _, quoted := range []string{`"{\"ok\":\"…\"}"`, `"\\"`, `"\\\"\\n"`, `"\"\n\u00e9"`, `"\"\x"`, "\"\\\"\x01\"", "\"\\\"\xff\"", `"a\"`} {
 		var want string
 		err := json.Unmarshal([]byte(quoted), &want)

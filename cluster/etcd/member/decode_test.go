@@ -115,11 +115,7 @@ func TestIDs(t *testing.T) {
 	}
 }
 
-func TestMaybeMain(t *testing.T) {
-	t.Setenv(Env, "")
-	if MaybeMain() {
-		t.Error("this process is no member")
-	}
+func TestVersion(t *testing.T) {
 	if Version() == "" {
 		t.Error("no version")
 	}

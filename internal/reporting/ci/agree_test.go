@@ -19,7 +19,7 @@ func isRed(t *testing.T, s *summary.Summary) bool {
 	return strings.Contains(xml, "<failure") || strings.Contains(xml, "<error")
 }
 
-func TestFilesAgreeAllowedOutcomes(t *testing.T) {
+func TestFilesAgreeWithAllowedOutcomes(t *testing.T) {
 	const missed, inconclusive = "read.p50 < 1us", "read.sustained >= 1000000/s"
 	h := example.Run(example.Options{Seed: 42})
 	for _, test := range []struct {

@@ -10,7 +10,7 @@ import (
 )
 
 // A curve has a value where a table has one, and a lower bound where the table has a bound.
-func TestCurvesAgreeTables(t *testing.T) {
+func TestCurvesAgreeWithTables(t *testing.T) {
 	h := latency.NewHistogram()
 	for range 980 {
 		h.Record(time.Millisecond)

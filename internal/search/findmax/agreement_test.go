@@ -55,7 +55,7 @@ func firstStep(t *testing.T, h *history.History, check checker.Verdict) (step, *
 }
 
 // The search counts a step as its run's report does, however the random arrivals fall.
-func TestStepsAgreeTheirReports(t *testing.T) {
+func TestStepsAgreeWithTheirReports(t *testing.T) {
 	for serviceTime, want := range map[time.Duration]int{time.Millisecond: reports.ExitPass, 25 * time.Millisecond: reports.ExitClaim} {
 		for seed := range uint64(10) {
 			st, sum := firstStep(t, randomArrivals(seed, serviceTime), checker.Pass)

@@ -170,7 +170,7 @@ func TestBruteForce(t *testing.T) {
 }
 
 // Longer histories have dead ends that differ only in the writes of unknown outcome that they have spent.
-func TestLongerAgreePorcupine(t *testing.T) {
+func TestLongerAgreeWithPorcupine(t *testing.T) {
 	rounds := tier.Rounds(100, 10_000)
 	ctx := context.Background()
 	seen := map[Verdict]int{}
