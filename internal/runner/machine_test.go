@@ -13,11 +13,24 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
-// This test's program can't start itself to set up namespaces, so it has neither disks nor networks on any machine.
+// TestMain gives these tests a machine without namespaces, which has neither disks nor networks.
+func TestMain(m *testing.M) {
+	forbidden := func() error { return &capability.Lack{Reason: "user namespaces are forbidden"} }
+	needsNamespaces := func(r capability.Requirement) bool {
+		return r == capability.OfLever(capability.Disks) || r == capability.OfLever(capability.Packets) || r == capability.OfFeature(capability.NamespaceLinks)
+	}
+	for i, feature := range probes.Features {
+		if slices.ContainsFunc(feature.Meets, needsNamespaces) {
+			probes.Features[i].Probe = forbidden
+		}
+	}
+	m.Run()
+}
 
 func TestGeneratedFaultsAdaptToTheMachine(t *testing.T) {
 	direct := Change{Path: "target.name", Value: writeFile(t, "target.yaml", directTarget)}
