@@ -68,6 +68,9 @@ func readLog(text io.Reader, in *importer) error {
 		if hidesOperation(line) {
 			return fmt.Errorf("line %d: %w", number, plaintext.ErrLoneCR)
 		}
+		if isUTF16Operation(line) {
+			return fmt.Errorf("line %d: %w", number, plaintext.ErrEncoding)
+		}
 		if form == plainLine && strings.Contains(line, "jepsen.util") {
 			if named = true; loggedLine.MatchString(strings.TrimRight(line, "\r\n")) {
 				form, wrong = loggedLine, nil
@@ -100,6 +103,15 @@ func hidesOperation(line string) bool {
 		part = strings.TrimSpace(part)
 		return plainLine.MatchString(part) || loggedLine.MatchString(part)
 	})
+}
+
+// isUTF16Operation reports whether a line is an operation in UTF-16, as after appending to a log in PowerShell.
+func isUTF16Operation(line string) bool {
+	if !strings.Contains(line, "\x00") {
+		return false
+	}
+	line = strings.TrimSpace(strings.ToValidUTF8(strings.ReplaceAll(line, "\x00", ""), ""))
+	return plainLine.MatchString(line) || loggedLine.MatchString(line)
 }
 
 // startsPlain reports whether a text begins like history.txt.
