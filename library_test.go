@@ -69,7 +69,9 @@ func TestCustomEntriesAreNotSimulated(t *testing.T) {
 		doze, mine := nap, workloads.Register
 		doze.Name, mine.Name = "doze", "mine"
 		nemesis.All, workloads.All = append(nemesis.All, doze), append(workloads.All, mine)
-		nemesis.All[slices.IndexFunc(nemesis.All, func(f nemesis.Fault) bool { return f.Name == "pause" })].Inject = nap.Inject
+		pause := nap
+		pause.Name = "pause"
+		nemesis.All = append(nemesis.All, pause)
 		workloads.All[slices.IndexFunc(workloads.All, func(w workloads.Workload) bool { return w.Name == "kv" })].New = mine.New
 		whitewater.Test(t, whitewater.Config{Target: targetFile(t), Scenario: "calm", Simulate: 1, Change: change})
 		return

@@ -199,10 +199,10 @@ func (h Hit) Scripted() bool { return h.course != nil }
 // unlisted returns the steps that a schedule may have, but that All doesn't offer.
 func unlisted() []Fault { return []Fault{script, userCommand, checkpoint, progressCheck, burst} }
 
-// Find returns the fault with this name.
+// Find returns the fault with this name. One that a program has appended to All replaces an earlier one.
 func Find(name string) (Fault, error) {
 	for _, faults := range [][]Fault{All, unlisted()} {
-		for i := range faults {
+		for i := range slices.Backward(faults) {
 			if faults[i].Name == name {
 				return faults[i], nil
 			}

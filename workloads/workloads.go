@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -62,11 +63,13 @@ const MaxWorkers = 4096
 
 // Find returns the workload with this name.
 func Find(name string) (Workload, error) {
-	var names []string
-	for _, w := range All {
+	for _, w := range slices.Backward(All) { // one that a program has appended replaces an earlier one
 		if w.Name == name {
 			return w, nil
 		}
+	}
+	var names []string
+	for _, w := range All {
 		names = append(names, w.Name)
 	}
 	return Workload{}, fmt.Errorf("unknown workload %q; allowed: %s", name, strings.Join(names, ", "))

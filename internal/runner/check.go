@@ -29,6 +29,8 @@ type Request struct {
 	Anywhere bool
 	// Search says that the scenario is the base of a hunt, which resolves the faults and workloads of its whole space.
 	Search bool
+
+	chosenFaults []string // the random faults that Adapt has asked for
 }
 
 // Change gives a field the value that its flag would.
@@ -177,14 +179,15 @@ func (r *Runner) Apply(req *Request, s *scenarios.Scenario) error {
 
 // adapt calls Adapt. If that changes the load or the faults, it has chosen them, and so they no longer follow the store.
 func (req *Request) adapt(s *scenarios.Scenario) {
-	switch {
-	case req.Adapt == nil:
-	case req.Default:
-		before := loadAndFaults(s)
-		req.Adapt(s)
-		req.Default = maps.Equal(before, loadAndFaults(s))
-	default:
-		req.Adapt(s)
+	if req.Adapt == nil {
+		return
+	}
+	settings, random := loadAndFaults(s), slices.Clone(s.Faults.Random)
+	req.Adapt(s)
+	req.Default = req.Default && maps.Equal(settings, loadAndFaults(s))
+	req.chosenFaults = slices.Clone(s.Faults.Random)
+	if !slices.ContainsFunc(random, func(fault string) bool { return !slices.Contains(s.Faults.Random, fault) }) { // it has at most added some
+		req.chosenFaults = slices.DeleteFunc(req.chosenFaults, func(fault string) bool { return slices.Contains(random, fault) })
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // TestMain gives these tests a machine without namespaces, which has neither disks nor networks.
@@ -67,6 +68,7 @@ func TestNamedFaultsAreRefused(t *testing.T) {
 		"test disk: ":        {Name: "storm", Changes: []Change{{Path: "faults.random", Value: "kill,disk"}}},
 		"test packets: ":     {Name: writeFile(t, "own.yaml", "version: 1\nfaults: { random: [kill, packets] }\n")},
 		"test partition: ":   {Name: "calm", Changes: []Change{direct, {Path: "faults.at", Value: "partition@1s+1s"}}},
+		"test power-loss":    {Name: "register-chaos", Adapt: func(s *scenarios.Scenario) { s.Faults.Random = []string{"kill", "power-loss"} }},
 		"test --net":         {Name: "calm", Changes: []Change{direct, {Path: "target.net", Value: "true"}}},
 		"at file operations": {Name: writeFile(t, "trap.yaml", "version: 1\nfaults: { at: [{ t: 1s, for: 1s, do: kill, target: n1, on: 'call:only:log+1' }] }\n")},
 	} {

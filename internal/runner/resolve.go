@@ -101,7 +101,7 @@ func (req *Request) demand(s *scenarios.Scenario, fault string) capability.Deman
 	switch {
 	case change != nil && change.Value == "all":
 		return capability.Optional
-	case change != nil, s.IsFinding():
+	case change != nil, s.IsFinding(), slices.Contains(req.chosenFaults, fault):
 		return capability.Required
 	case !req.ownFile() && !strings.Contains(req.Name, fault):
 		return capability.Optional
