@@ -78,7 +78,7 @@ func (c Config) testFinding(t *testing.T, written *scenarios.Scenario) *reports.
 		t.Fatalf("whitewater: %v", err)
 	}
 	logNotes(t, checked)
-	all := campaignOf(t, r, checked, func(uint64) summary.Reproduce { return reproduce(t.Name()) })
+	all := c.campaignOf(t, r, checked, func(uint64) summary.Reproduce { return reproduce(t.Name()) })
 	_, err = all.Conduct(t.Context(), &regression.Suite{Tests: []*regression.Test{test}, Simulated: test.Simulated})
 	switch {
 	case err != nil:
@@ -121,7 +121,7 @@ func (c Config) simulate(t *testing.T) *reports.Summary {
 	search := c.seedsOf(t, checked.Scenario)
 	t.Logf("scenario %s, simulated from seed %d on; runs are stored in %s", checked.Scenario.Name, checked.Scenario.Seed, r.Root)
 	logNotes(t, checked)
-	all := campaignOf(t, r, checked, func(seed uint64) summary.Reproduce { return reproduceSeed(t.Name(), seed) })
+	all := c.campaignOf(t, r, checked, func(seed uint64) summary.Reproduce { return reproduceSeed(t.Name(), seed) })
 	outcome, err := all.Conduct(t.Context(), search)
 	switch {
 	case err != nil:
@@ -204,13 +204,13 @@ func (c Config) checkAndBuild(t *testing.T) (*runner.Runner, *runner.Checked) {
 }
 
 // campaignOf returns a campaign that ends before the test's deadline. repeat says how to repeat the run with a seed.
-func campaignOf(t *testing.T, r *runner.Runner, checked *runner.Checked, repeat func(seed uint64) summary.Reproduce) campaign.Campaign {
+func (c Config) campaignOf(t *testing.T, r *runner.Runner, checked *runner.Checked, repeat func(seed uint64) summary.Reproduce) campaign.Campaign {
 	all := campaign.Campaign{Run: func(ctx context.Context, job campaign.Job) (*reports.Summary, error) {
 		ready, err := r.Prepare(ctx, job)
 		if err != nil {
 			return nil, err
 		}
-		return ready.Run(ctx, reporting(checked, repeat(job.Scenario.Seed)))
+		return ready.Run(ctx, c.reporting(t, checked, repeat(job.Scenario.Seed)))
 	}}
 	if r.Simulated {
 		all.Parallel = runtime.GOMAXPROCS(0)

@@ -19,6 +19,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -131,7 +132,7 @@ func (c Config) run(t *testing.T) (*reports.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := reporting(checked, reproduce(t.Name()))
+	w := c.reporting(t, checked, reproduce(t.Name()))
 	if w.Progress, err = terminal.NewProgress("plain", t.Output(), terminal.Style{}); err != nil {
 		return nil, err
 	}
@@ -148,8 +149,13 @@ func logNotes(t *testing.T, checked *runner.Checked) {
 	}
 }
 
-func reporting(checked *runner.Checked, again summary.Reproduce) runner.Watching {
-	return runner.Watching{Recorded: func(_ *harness.Recorded, undrawn []history.Coverage) reports.Options {
+func (c Config) reporting(t *testing.T, checked *runner.Checked, again summary.Reproduce) runner.Watching {
+	return runner.Watching{Recorded: func(r *harness.Recorded, undrawn []history.Coverage) reports.Options {
+		if changesServer := c.Build != "" || len(c.Env) > 0; changesServer && !simulation.Simulated(r.Run) {
+			if err := r.Run.Write(runner.GoTestFile, []byte(again.Command+"\n")); err != nil {
+				t.Errorf("whitewater: %v", err)
+			}
+		}
 		return reports.Options{Program: "whitewater", Warnings: checked.Notes(), Gaps: slices.Concat(checked.Gaps(), undrawn), Reproduce: again}
 	}}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -57,6 +58,9 @@ func replayCommand(a *app) *cobra.Command {
 		}
 		if err := ownCluster(run); err != nil {
 			return err
+		}
+		if why := needsGoTest(run); why != "" {
+			return usagef("%s", why)
 		}
 		s, err := scenarioOf(run, names())
 		if err != nil {
@@ -167,4 +171,13 @@ func ownCluster(run *store.Run) error {
 		return nil
 	}
 	return usagef("run %s used an existing cluster; to repeat it there, run\n   whitewater bench %s %s", run.ID(), escape.Shell(run.File(harness.ScenarioFile)), m.Elsewhere)
+}
+
+// needsGoTest says why only its Go test can repeat a run; "" = any command can.
+func needsGoTest(run *store.Run) string {
+	command, err := run.Read(runner.GoTestFile)
+	if err != nil {
+		return ""
+	}
+	return "run " + run.ID() + " had a server that a Go test built or configured, so only that test can repeat it: " + escape.Terminal(strings.TrimSpace(string(command)))
 }

@@ -15,7 +15,9 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports"
+	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -56,6 +58,9 @@ func shrinkCommand(a *app) *cobra.Command {
 		}
 		if r.out.format.value == "json" {
 			return usagef("-o json: not available for shrink; the run's directory has its counterexamples, and --json FILE writes the verdict")
+		}
+		if imported, err := a.shrinkImported(cmd, args); imported || err != nil {
+			return err
 		}
 		run, err := a.open(r.Root, args)
 		if err != nil {
@@ -111,6 +116,31 @@ func shrinkCommand(a *app) *cobra.Command {
 	return cmd
 }
 
+// shrinkImported prints the proof for a file that check would import, and reports whether the argument is one.
+func (a *app) shrinkImported(cmd *cobra.Command, args []string) (imported bool, err error) {
+	check := &cobra.Command{} // only that command has the flags of imports
+	check.SetContext(cmd.Context())
+	defaults := addForeignFlags(check)
+	defer func() { defaults.close() }() // the import sets it
+	h, err := a.foreign(args, defaults)
+	if h == nil || err != nil {
+		return false, err
+	}
+	s := scenarios.Default()
+	sum, err := a.checkForeign(cmd.Context(), h, s, nil, followup.CheckCommands(escape.Shell(args[0]), s, s))
+	if err != nil {
+		return true, err
+	}
+	if checker.Overall(sum.Checks) != checker.Fail {
+		return true, failure.WithCode(reports.ExitUnknown, fmt.Errorf("%s has no violation: there is nothing to shrink", args[0]))
+	}
+	smallest(a.out, sum)
+	if repeats, _ := cmd.Flags().GetBool("schedule"); !repeats { // the flag exists
+		return true, nil
+	}
+	return true, a.proofOnly(cmd, args[0]+" is only a history: it has no scenario to repeat")
+}
+
 // unrepeatable says why shrink can't repeat a run; "" = it can.
 func unrepeatable(run *store.Run, sum *reports.Summary) string {
 	switch {
@@ -119,7 +149,7 @@ func unrepeatable(run *store.Run, sum *reports.Summary) string {
 	case followup.Read(run).Elsewhere != "" || sum.Meta.Origin == "existing":
 		return "run " + run.ID() + " used an existing cluster, and shrink only repeats runs on clusters that it starts itself"
 	}
-	return ""
+	return needsGoTest(run)
 }
 
 // proofOnly ends the command for a run that can't be repeated. That is only an error if a flag has asked for repetitions.
