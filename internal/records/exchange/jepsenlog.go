@@ -99,10 +99,13 @@ func hidesOperation(line string) bool {
 	if !strings.Contains(line, "\r") {
 		return false
 	}
-	return slices.ContainsFunc(strings.Split(line, "\r"), func(part string) bool {
-		part = strings.TrimSpace(part)
-		return plainLine.MatchString(part) || loggedLine.MatchString(part)
-	})
+	return slices.ContainsFunc(strings.Split(line, "\r"), isOperation)
+}
+
+// isOperation reports whether a line is an operation, in a log or in history.txt.
+func isOperation(line string) bool {
+	line = strings.TrimSpace(line)
+	return plainLine.MatchString(line) || loggedLine.MatchString(line)
 }
 
 // isUTF16Operation reports whether a line is an operation in UTF-16, as after appending to a log in PowerShell.
@@ -110,8 +113,7 @@ func isUTF16Operation(line string) bool {
 	if !strings.Contains(line, "\x00") {
 		return false
 	}
-	line = strings.TrimSpace(strings.ToValidUTF8(strings.ReplaceAll(line, "\x00", ""), ""))
-	return plainLine.MatchString(line) || loggedLine.MatchString(line)
+	return isOperation(strings.ToValidUTF8(strings.ReplaceAll(line, "\x00", ""), ""))
 }
 
 // startsPlain reports whether a text begins like history.txt.
