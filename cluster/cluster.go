@@ -206,15 +206,17 @@ type Network interface {
 // Traffic is the state of a link, with counters since the cluster started.
 type Traffic = levers.Traffic
 
-// Releases replaces the program of members that don't run.
+// Releases replaces the build of members that don't run.
 type Releases interface {
-	// Names lists the versions, oldest first. Members start with the first one.
+	// Names returns short names of the builds, in the order of upgrades. Two builds may have the same name.
 	Names() []string
-	// Use has a member run a release, by its place in Names, from its next start on.
+	// Current returns the place in Names of the build that a member has now, whether it runs or not.
+	Current(node history.NodeID) int
+	// Use has a member that doesn't run use a build, by its place in Names, from its next start on.
 	Use(node history.NodeID, release int) error
-	// Running returns the version that a member reports.
+	// Running returns the name of the build that a member's process is proven to run.
 	Running(ctx context.Context, node history.NodeID) (string, error)
-	// AllowDowngrade has the cluster accept members with an older release. The store may refuse it.
+	// AllowDowngrade has the cluster accept members with an older build. The store may refuse it.
 	AllowDowngrade(ctx context.Context, node history.NodeID, release int) error
 }
 

@@ -18,10 +18,14 @@ const (
 	Backups = "backups"
 	// CleanupWhenFull says that a store which has reached its quota still allows reads, deletions, and compactions.
 	CleanupWhenFull = "cleanup-when-full"
+	// RollingUpgrades says that two consecutive builds can serve together, and that the newer one reads the older one's data.
+	RollingUpgrades = "rolling-upgrades"
+	// Rollbacks adds the way back to RollingUpgrades: the older build also reads the newer one's data.
+	Rollbacks = "rollbacks"
 )
 
 // Promises lists them.
-var Promises = []string{SurvivesPOSIX, StableLeader, TimelyChanges, Backups, CleanupWhenFull}
+var Promises = []string{SurvivesPOSIX, StableLeader, TimelyChanges, Backups, CleanupWhenFull, RollingUpgrades, Rollbacks}
 
 // SessionGuarantees promises monotonic reads and read-your-writes. It isn't among Promises, because it belongs to one level of a store.
 const SessionGuarantees = "session-guarantees"

@@ -45,7 +45,8 @@ type Scenario struct {
 type Target struct {
 	Name          string   // name of the driver, or path of a target file
 	Binary        string   // path of the server program; "" = the built-in one
-	Upgrades      []string // releases that the fault "upgrade" installs, one after the other
+	UpgradeFrom   string   // build on which members start, until the fault "upgrade" installs the target's own; "" = they start on that
+	Upgrades      []string // builds that the fault "upgrade" installs, one after the other
 	Etcd          string   // etcd release to build and run, such as 3.4.3; "" = Binary
 	Version       string   // version that the members must report; "" = any; "3.6" = any 3.6 release
 	From          []string // a snapshot, or the data folders of all members, that members start from

@@ -146,6 +146,9 @@ func ParseTarget(file string, data []byte, names Names) (*target.Store, error) {
 			p.problem(root, fmt.Sprintf("missing %s: %s", required.name, required.why))
 		}
 	}
+	if slices.Contains(s.Promises, history.Rollbacks) && !slices.Contains(s.Promises, history.RollingUpgrades) {
+		p.problem(p.closest("promises", root), fmt.Sprintf("promises: %s needs %s, because a rollback undoes an upgrade", history.Rollbacks, history.RollingUpgrades))
+	}
 	p.settleAPI(s)
 	lookUpSecrets(s)
 	if len(p.problems) == 0 {

@@ -10,6 +10,9 @@ import (
 // upgradeTime is the part of the load that an added upgrade gets. Each member may take five seconds to shut down.
 const upgradeTime = 20 * time.Second
 
+// HasOtherBuilds reports whether members can run another build than the target's own.
+func (t *Target) HasOtherBuilds() bool { return t.UpgradeFrom != "" || len(t.Upgrades) > 0 }
+
 // FitUpgrades makes the faults of `at` match Target.Upgrades after the releases have changed. Releases that no step would reach get steps
 // after the last upgrade, for which the load becomes longer. It returns the steps that it left out, because they have no release to go to.
 func (s *Scenario) FitUpgrades() (left []Step) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -85,7 +86,14 @@ func (u upgrades) Use(id history.NodeID, release int) error {
 	if state := n.State(); state == "running" || state == "paused" {
 		return fmt.Errorf("%s is %s, so its binary can't be replaced", id, state)
 	}
-	return u.s.equip(context.Background(), n, u.inOrder()[release]) // the program was installed at the launch
+	p := u.inOrder()[release]
+	n.build.Store(int32(slices.Index(u.s.programs, p)))
+	return u.s.equip(context.Background(), n, p) // the program was installed at the launch
+}
+
+// Current returns the place of a member's program.
+func (u upgrades) Current(id history.NodeID) int {
+	return slices.Index(u.inOrder(), u.s.programs[u.s.nodes[id].build.Load()])
 }
 
 // Running returns the version that a member reports.

@@ -37,7 +37,7 @@ var trials = map[string]string{
 	"target": "memkv", "binary": "/bin/server", "etcd": "3.5.21", "nodes": "5", "tls": "true", "auth-token": "jwt", "heartbeat-interval": "50ms",
 	"election-timeout": "2s", "snapshot-count": "50", "vary": "true", "unsafe-no-fsync": "true", "assertions": "true", "node-arg": "a=1",
 	"client": "clientv3", "front": "gateway", "direct": "true", "bench --direct": "false", "claims --heartbeat-interval": "70ms", "net": "true", "level": "fast",
-	"upgrades": "3.6.8 with --nemesis=upgrade", "from": "$IN/none.db", "reveal": "true",
+	"upgrades": "3.6.8", "upgrade-from": "3.6.8", "from": "$IN/none.db", "reveal": "true",
 	"hosts": "hosts.yaml", "kube": "staging", "namespace": "tests", "image": "busybox", "pods": "2", "generators": "2", "simulate": "true",
 	// The load
 	"workload": "kv", "mix": "read=1,write=1", "rate": "77/s", "stage": "1s:10/s", "arrival": "constant", "bench --arrival": "poisson",

@@ -38,7 +38,7 @@ func clusterUp(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	o.addAll(cmd, runner.ClusterFlags)
-	withhold(cmd, "it sends no load and injects no faults", "client", "upgrades")
+	withhold(cmd, "it sends no load and injects no faults", "client", "upgrade-from", "upgrades")
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	store := storeFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

@@ -81,7 +81,7 @@ func ofSettings(s *scenarios.Scenario) capability.Declaration {
 		lack := capability.Lack{Reason: "it needs the proxies that target.direct turns off"}
 		all = append(all, capability.Without(lack, capability.Links, capability.Edges, capability.Connections, capability.Messages, capability.Packets))
 	}
-	if len(s.Target.Upgrades) == 0 {
+	if !s.Target.HasOtherBuilds() {
 		lack := capability.Lack{Reason: "there is no release to switch to", Remedy: "name one with --upgrades"}
 		all = append(all, capability.Without(lack, capability.Releases))
 	}

@@ -26,6 +26,8 @@ var ClusterFlags = []Flag{
 	{Name: "target", Path: "target.name"},
 	{Name: "etcd", Path: "target.etcd"},
 	{Name: "binary", Path: "target.binary"},
+	{Name: "upgrade-from", Path: "target.upgrade-from", Form: "build",
+		Doc: "start on this build, and upgrade to the target's own: a Git revision, a version, a directory, or a target file"},
 	{Name: "upgrades", Path: "target.upgrades", Form: "releases", List: true, set: setUpgrades,
 		needs: both(serverSetting, changingReleases),
 		Doc:   "etcd releases to upgrade to, separated by commas; the scenario's upgrades are adapted to them"},
