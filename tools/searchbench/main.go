@@ -13,6 +13,11 @@
 // With -fix 5m, it measures the CPU time from the start of each such hunt until the unmodified store has passed the finding's regression test.
 //
 // The group real-controls has the unmodified stores. Of the group real-set-aside, only the totals are printed.
+//
+// The groups upgrades-open, upgrades-set-aside, and upgrades-compatible have changes that break an upgrade, or must pass. Package upgrades
+// turns each into a Git repository, in which the hunt runs with --base:
+//
+//	go run -C tools ./searchbench -mistakes upgrades-open,upgrades-compatible -seeds 1 -work /tmp/searchbench
 package main
 
 import (
@@ -25,6 +30,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -52,8 +58,9 @@ func main() {
 	flag.StringVar(&o.repository, "repository", "..", "root of the repository, whose example stores host the real bugs")
 	flag.StringVar(&o.work, "work", "", "directory for the hunts and their results (required)")
 	flag.StringVar(&o.mode, "mode", overlayMode, "how the store runs: overlay (built for simulation), traced, or real-time")
-	mistakes := flag.String("mistakes", "open,set-aside", "comma-separated mistakes, real bugs, or the groups open, set-aside, real-open, real-set-aside, and real-controls")
-	flag.BoolVar(&o.prepare, "prepare", false, "don't hunt; only create the stores of the real bugs, and print their target files")
+	mistakes := flag.String("mistakes", "open,set-aside", "comma-separated mistakes, real bugs, upgrades, or the groups open, set-aside, real-open, real-set-aside, "+
+		"real-controls, upgrades-open, upgrades-set-aside, and upgrades-compatible")
+	flag.BoolVar(&o.prepare, "prepare", false, "don't hunt; only create the stores of real bugs and upgrades, and print their target files or repositories")
 	flag.BoolVar(&o.confirm, "confirm", false, "like -prepare, but also check that each store compiles, and that its bug fails the library's test and its scenario")
 	flag.IntVar(&o.firstSeed, "first-seed", 1, "seed of the first hunt for each mistake")
 	flag.IntVar(&o.seeds, "seeds", 3, "number of hunts for each mistake")
@@ -90,6 +97,9 @@ func run(ctx context.Context, o options, mistakes string) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := o.prepareUpgrades(ctx); err != nil {
+		return err
+	}
 	if o.prepare || o.confirm {
 		return o.listTargets(ctx)
 	}
@@ -105,7 +115,9 @@ func run(ctx context.Context, o options, mistakes string) (err error) {
 	if err != nil {
 		return err
 	}
-	fmt.Print(report(results, o.searchLimit))
+	ofUpgrades := slices.DeleteFunc(slices.Concat(results...), func(r result) bool { return !isUpgrade(r.Mistake) })
+	others := slices.DeleteFunc(results, func(seeds []result) bool { return isUpgrade(seeds[0].Mistake) })
+	fmt.Print(report(others, o.searchLimit), reportUpgrades(ofUpgrades, o.searchLimit))
 	return nil
 }
 
@@ -124,6 +136,12 @@ func expandGroups(ctx context.Context, store string, names []string) (mistakes [
 		if bugs, isGroup := realGroups[name]; isGroup {
 			for _, bug := range bugs {
 				mistakes = append(mistakes, bug.Name())
+			}
+			continue
+		}
+		if changes, isGroup := upgradeGroups[name]; isGroup {
+			for _, change := range changes {
+				mistakes = append(mistakes, change.Name)
 			}
 			continue
 		}

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/tools/searchbench/upgrades"
 )
 
 // result is the outcome of one hunt. Times are CPU seconds.
@@ -24,6 +26,7 @@ type result struct {
 	Seconds    float64     `json:"seconds"`
 	Runs       int         `json:"runs"`
 	Title      string      `json:"title,omitempty"`
+	Verdict    string      `json:"verdict,omitempty"`    // only of an upgrade
 	Reproducer *reproducer `json:"reproducer,omitempty"` // nil = the finding wasn't shrunk
 	Fix        *fix        `json:"fix,omitempty"`        // nil = it wasn't measured
 	Dismissed  []string    `json:"dismissed,omitempty"`  // the titles of findings that weren't due to a real bug
@@ -45,6 +48,11 @@ type huntState struct {
 	Runs     int       `json:"runs"`
 	Seconds  float64   `json:"processor_seconds"`
 	Findings []finding `json:"findings"` // without the accepted ones
+
+	// These describe how the last call has ended.
+	Interrupted bool   `json:"interrupted"`
+	Verdict     string `json:"verdict"`
+	Reason      string `json:"reason"`
 }
 
 type finding struct {
@@ -62,6 +70,9 @@ type finding struct {
 	Measured   bool     `json:"measured"` // its regression test is complete
 	Takes      any      `json:"takes"`
 	Accepted   any      `json:"accepted"`
+	Blame      struct {
+		Verdict string `json:"verdict"`
+	} `json:"blame"` // only with --base
 }
 
 // firstFinding returns nil if there is none.
@@ -92,13 +103,17 @@ func (o options) cachedMeasurement(ctx context.Context, mistake string, seed int
 	if err != nil {
 		return r, err
 	}
-	if bug, _ := realBug(mistake); !bug.SetAside {
+	bug, _ := realBug(mistake)
+	if _, group := upgradeChange(mistake); !bug.SetAside && group != setAsideUpgrades {
 		fmt.Fprintf(os.Stderr, "seed %d: %s\n", seed, data)
 	}
 	return r, os.WriteFile(path, data, 0o644)
 }
 
 func (o options) measure(ctx context.Context, dir, mistake string, seed int) (r result, err error) {
+	if isUpgrade(mistake) {
+		return o.measureUpgrade(ctx, dir, mistake, seed)
+	}
 	shrinks := seed == o.firstSeed && o.shrinkLimit > 0 && o.mode != realTimeMode
 	isOver := o.searchIsOver
 	if shrinks {
@@ -143,13 +158,13 @@ func (o options) shrinkingIsOver(s huntState) bool {
 // clockTolerance keeps the benchmark from interrupting a run that would end within the limit by the hunt's own count.
 const clockTolerance = 3 * time.Second
 
-// hunt runs a hunt until it ends by itself or its state is enough, and returns that state.
-func (o options) hunt(ctx context.Context, dir, mistake string, seed int, enough func(huntState) bool) (huntState, error) {
+// hunt runs a hunt until it ends by itself or its state is enough, and returns that state. The flags override the usual ones.
+func (o options) hunt(ctx context.Context, dir, mistake string, seed int, enough func(huntState) bool, flags ...string) (huntState, error) {
 	hunting, interrupt := context.WithCancel(ctx)
 	defer interrupt()
 	var output bytes.Buffer
-	cmd := exec.CommandContext(hunting, o.whitewater, "hunt", "--seed", strconv.Itoa(seed), "--until-fail", "--budget", "0", "--store", dir, "--quiet")
-	cmd.Args = slices.Concat(cmd.Args, o.targetFlags(dir, mistake), huntFlags[o.mode])
+	cmd := exec.CommandContext(hunting, o.whitewater, "hunt", "--seed", strconv.Itoa(seed), "--budget", "0", "--store", dir, "--quiet")
+	cmd.Args = slices.Concat(cmd.Args, o.targetFlags(dir, mistake), huntFlags[o.mode], flags)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay, cmd.Stdout, cmd.Stderr = time.Minute, &output, &output
 	if err := cmd.Start(); err != nil {
@@ -166,7 +181,8 @@ func (o options) hunt(ctx context.Context, dir, mistake string, seed int, enough
 			if hunting.Err() != nil && state.firstFinding() == nil {
 				state.Seconds = max(state.Seconds, seconds)
 			}
-			if state.firstFinding() == nil && !enough(state) {
+			hasVerdict := isUpgrade(mistake) && state.Verdict != "" && !state.Interrupted
+			if state.firstFinding() == nil && !enough(state) && !hasVerdict {
 				return state, errors.Join(ctx.Err(), fmt.Errorf("the hunt ended early (%v): %s", exit, &output))
 			}
 			return state, ctx.Err()
@@ -181,13 +197,17 @@ func (o options) hunt(ctx context.Context, dir, mistake string, seed int, enough
 	}
 }
 
-// targetFlags returns the flags with which the hunt in a directory tests a mistake.
+// targetFlags returns the flags with which the hunt in a directory tests a mistake, and ends at its first finding.
 func (o options) targetFlags(dir, mistake string) []string {
+	if isUpgrade(mistake) {
+		target := filepath.Join(o.upgradeDir(mistake), upgrades.TargetFile)
+		return []string{"--target", target, "--base", upgrades.BaseBranch, "--json", filepath.Join(dir, "verdict.json")}
+	}
 	target, isReal := o.realTargets[mistake]
 	if !isReal {
-		return []string{"--target", o.targetFile, "--node-arg", "mistake=" + mistake}
+		return []string{"--until-fail", "--target", o.targetFile, "--node-arg", "mistake=" + mistake}
 	}
-	flags := []string{"--target", target, "--accepted", "known"} // a build with a reverted fix still has the bugs of its release
+	flags := []string{"--until-fail", "--target", target, "--accepted", "known"} // a build with a reverted fix still has the bugs of its release
 	accepted := filepath.Join(dir, acceptedFile)
 	if _, err := os.Stat(accepted); err == nil {
 		flags = append(flags, "--accepted", accepted)

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/tools/searchbench/realbugs"
+	"github.com/whitewater-kv/whitewater/tools/searchbench/upgrades"
 )
 
 // realGroups are the groups of real bugs that -mistakes accepts.
@@ -58,27 +59,35 @@ func (o options) storeDir(bug realbugs.Bug) string {
 	return filepath.Join(o.work, "stores", bug.Name())
 }
 
-// listTargets prints the target file of each real bug. With -confirm, it first checks the bug's edits and its scenario.
+// listTargets prints the target file of each real bug, and the repository of each upgrade. With -confirm, it first checks the edits, and a
+// real bug's scenario.
 func (o options) listTargets(ctx context.Context) error {
 	var failures []error
 	for _, name := range o.mistakes {
-		bug, isReal := realBug(name)
-		if !isReal {
-			return fmt.Errorf("-prepare and -confirm only take real bugs, and %q isn't one", name)
+		if _, isReal := realBug(name); !isReal && !isUpgrade(name) {
+			return fmt.Errorf("-prepare and -confirm only take real bugs and upgrades, and %q is neither", name)
 		}
 		if o.confirm {
-			err := bug.Confirm(ctx, o.storeDir(bug), o.storeDir(bug.Control()))
-			if err == nil {
-				err = o.confirmScenario(ctx, bug)
-			}
-			if err != nil {
+			if err := o.confirmEdits(ctx, name); err != nil {
 				failures = append(failures, fmt.Errorf("confirm %s: %w", name, err))
 				continue
 			}
 		}
-		fmt.Println(o.realTargets[name])
+		fmt.Println(cmp.Or(o.realTargets[name], o.upgradeDir(name)))
 	}
 	return errors.Join(failures...)
+}
+
+// confirmEdits checks the prepared store of a real bug or an upgrade.
+func (o options) confirmEdits(ctx context.Context, name string) error {
+	bug, isReal := realBug(name)
+	if !isReal {
+		return upgrades.Confirm(ctx, o.upgradeDir(name))
+	}
+	if err := bug.Confirm(ctx, o.storeDir(bug), o.storeDir(bug.Control())); err != nil {
+		return err
+	}
+	return o.confirmScenario(ctx, bug)
 }
 
 // confirmScenario checks that a bug's scenario fails with the bug, and passes without it. A bug without a scenario needs no check.

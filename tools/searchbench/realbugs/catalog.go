@@ -88,16 +88,22 @@ func (b Bug) IsControl() bool { return b.Fix == "" }
 // Control returns the control for the bug's library.
 func (b Bug) Control() Bug { return Bug{Library: b.Library} }
 
-func parse(file []byte, setAside bool) (bugs []Bug) {
-	decoder := yaml.NewDecoder(bytes.NewReader(file))
-	decoder.KnownFields(true)
-	if err := decoder.Decode(&bugs); err != nil {
-		panic(fmt.Sprintf("the embedded list of bugs must be well-formed: %v", err))
-	}
+func parse(file []byte, setAside bool) []Bug {
+	bugs := ParseList[Bug](file)
 	for i := range bugs {
 		bugs[i].SetAside = setAside
 	}
 	return bugs
+}
+
+// ParseList decodes an embedded YAML list. It panics if the list is malformed, or has an unknown field.
+func ParseList[Entry any](file []byte) (entries []Entry) {
+	decoder := yaml.NewDecoder(bytes.NewReader(file))
+	decoder.KnownFields(true)
+	if err := decoder.Decode(&entries); err != nil {
+		panic(fmt.Sprintf("an embedded list must be well-formed: %v", err))
+	}
+	return entries
 }
 
 // UnmarshalYAML looks up a library by its name.

@@ -75,6 +75,7 @@ func TestAnAnchorMustBeUnique(t *testing.T) {
 	for _, c := range []struct{ anchor, wantText, wantError string }{
 		{anchor: "> half", wantText: "if votes >= half && votes > 0 {"},
 		{anchor: "votes >", wantText: original, wantError: "occurs 2 times"},
+		{anchor: "", wantText: original, wantError: "the file exists"},
 		{anchor: "quorum", wantText: original, wantError: "occurs 0 times"},
 	} {
 		module := t.TempDir()

@@ -21,16 +21,14 @@ func (b Bug) Prepare(ctx context.Context, repository, dir string) (targetFile st
 	if err := os.RemoveAll(dir); err != nil {
 		return "", err
 	}
-	if err := b.Library.copyHost(repository, dir); err != nil {
+	if err := b.Library.CopyHost(repository, dir); err != nil {
 		return "", err
 	}
 	if err := b.Library.copyModule(ctx, dir); err != nil {
 		return "", err
 	}
-	for _, edit := range b.Edits {
-		if err := edit.apply(filepath.Join(dir, libraryDir)); err != nil {
-			return "", err
-		}
+	if err := Apply(b.Edits, filepath.Join(dir, libraryDir)); err != nil {
+		return "", err
 	}
 	return filepath.Join(dir, "target.yaml"), nil
 }
@@ -45,8 +43,8 @@ require github.com/whitewater-kv/whitewater v0.0.0
 replace github.com/whitewater-kv/whitewater => %q
 `
 
-// copyHost copies the server, its target file, and its client program if it has one. Both programs become modules of their own.
-func (l Library) copyHost(repository, dir string) error {
+// CopyHost copies the server, its target file, and its client program if it has one. Both programs become modules of their own.
+func (l Library) CopyHost(repository, dir string) error {
 	host := filepath.Join(repository, "examples", "stores", l.Host)
 	module := host
 	if !exists(filepath.Join(host, "go.mod")) {
@@ -98,22 +96,22 @@ func copyFiles(from, to string, patterns ...string) error {
 
 // copyModule copies the library from the module cache into the store in dir, and makes the store use that copy.
 func (l Library) copyModule(ctx context.Context, dir string) error {
-	if _, err := goCommand(ctx, dir, "mod", "download", l.Module); err != nil {
+	if _, err := GoCommand(ctx, dir, "mod", "download", l.Module); err != nil {
 		return err
 	}
-	cached, err := goCommand(ctx, dir, "list", "-m", "-f", "{{.Dir}}", l.Module)
+	cached, err := GoCommand(ctx, dir, "list", "-m", "-f", "{{.Dir}}", l.Module)
 	if err != nil {
 		return err
 	}
 	if err := os.CopyFS(filepath.Join(dir, libraryDir), os.DirFS(strings.TrimSpace(cached))); err != nil {
 		return fmt.Errorf("copy %s: %w", l.Module, err)
 	}
-	_, err = goCommand(ctx, dir, "mod", "edit", "-module", "example.com/"+l.Host, "-replace", l.Module+"=./"+libraryDir)
+	_, err = GoCommand(ctx, dir, "mod", "edit", "-module", "example.com/"+l.Host, "-replace", l.Module+"=./"+libraryDir)
 	return err
 }
 
-// goCommand runs the go command in a directory, and returns its standard output, also after an error.
-func goCommand(ctx context.Context, dir string, args ...string) (string, error) {
+// GoCommand runs the go command in a directory, and returns its standard output, also after an error.
+func GoCommand(ctx context.Context, dir string, args ...string) (string, error) {
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
