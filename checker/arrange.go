@@ -50,15 +50,3 @@ func compareCalls(a, b history.Op) int {
 	}
 	return cmp.Compare(a.ID, b.ID)
 }
-
-// requireTimes keeps a history whose times are all unset from passing as linearizable, since all its operations would count as concurrent.
-func requireTimes(h *history.History, results []Result) {
-	if len(h.Ops) < 2 || slices.ContainsFunc(h.Ops, func(op history.Op) bool { return op.Return != 0 }) {
-		return
-	}
-	for i := range results {
-		if r := &results[i]; r.Checker == "linearizable" && r.Verdict == Pass {
-			r.Verdict, r.Why = Unknown, "no operation has times; set Call and Return"
-		}
-	}
-}

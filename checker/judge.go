@@ -22,11 +22,12 @@ import (
 // has is answered by an Unknown result, so that a misspelt check is never a passed one.
 //
 // The operations may be in any order, and h isn't changed. Results name an operation by its ID, or by its index in h.Ops if the IDs are
-// unset or not unique. Operations whose times touch count as concurrent, even in one process, so use a fine clock. If h can't be a history, as when one
-// process has two operations in flight, every result is Unknown, and says what to change.
+// unset or not unique. If h can't be a history, as when one process has two operations in flight, every result is Unknown, and says what
+// to change. "linearizable" is also Unknown if it would only pass because the clock is too coarse to order the operations of one process.
 func Judge(ctx context.Context, h *history.History, names []string, lim Limits) []Result {
-	results, _ := JudgeFrom(ctx, arranged(h).Stream(), names, lim, nil) // nothing can go wrong in reading memory
-	requireTimes(h, results)
+	h = arranged(h)
+	results, _ := JudgeFrom(ctx, h.Stream(), names, lim, nil) // nothing can go wrong in reading memory
+	doubtTies(ctx, h, results, lim)
 	return results
 }
 
