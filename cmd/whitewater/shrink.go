@@ -34,8 +34,8 @@ func shrinkCommand(a *app) *cobra.Command {
 			"the same bug reproduces. Timing differs between runs, so each smaller scenario gets several attempts. The result is saved\n" +
 			"as a regression test, finding.yaml, with its failure rate across seeds. Further runs show which faults, file systems, and\n" +
 			"settings the bug needs.\n\n" +
-			"--schedule=false only prints the proof. A history file or a run on an existing cluster is never repeated, so it only gets\n" +
-			"the proof, too.\n\n" +
+			"--schedule=false only prints the proof. A history file, a run on an existing cluster, or a real-time run whose server a Go\n" +
+			"test has built is never repeated, so it only gets the proof, too.\n\n" +
 			"For a simulated run, or with --simulate, also make the load smaller, if possible down to an explicit list of\n" +
 			"requests. If that list needs no faults and no special timing, it is also written as a Go test that doesn't depend on\n" +
 			"Whitewater. Experiments then search for the root cause: a line at which a goroutine must pause, the moment after which\n" +
@@ -59,7 +59,7 @@ func shrinkCommand(a *app) *cobra.Command {
 		if r.out.format.value == "json" {
 			return usagef("-o json: not available for shrink; the run's directory has its counterexamples, and --json FILE writes the verdict")
 		}
-		if imported, err := a.shrinkImported(cmd, args); imported || err != nil {
+		if imported, err := a.shrinkImported(cmd, args, *schedule); imported || err != nil {
 			return err
 		}
 		run, err := a.open(r.Root, args)
@@ -74,12 +74,8 @@ func shrinkCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if checker.Overall(sum.Checks) != checker.Fail {
-			return failure.WithCode(reports.ExitUnknown, fmt.Errorf("run %s has no violation: there is nothing to shrink", run.ID()))
-		}
-		smallest(a.out, sum)
-		if !*schedule {
-			return nil
+		if err := a.printProof(sum, "run "+run.ID()); err != nil || !*schedule {
+			return err
 		}
 		if why := unrepeatable(run, sum); why != "" {
 			return a.proofOnly(cmd, why)
@@ -117,7 +113,7 @@ func shrinkCommand(a *app) *cobra.Command {
 }
 
 // shrinkImported prints the proof for a file that check would import, and reports whether the argument is one.
-func (a *app) shrinkImported(cmd *cobra.Command, args []string) (imported bool, err error) {
+func (a *app) shrinkImported(cmd *cobra.Command, args []string, repeats bool) (imported bool, err error) {
 	check := &cobra.Command{} // only that command has the flags of imports
 	check.SetContext(cmd.Context())
 	defaults := addForeignFlags(check)
@@ -131,14 +127,19 @@ func (a *app) shrinkImported(cmd *cobra.Command, args []string) (imported bool, 
 	if err != nil {
 		return true, err
 	}
-	if checker.Overall(sum.Checks) != checker.Fail {
-		return true, failure.WithCode(reports.ExitUnknown, fmt.Errorf("%s has no violation: there is nothing to shrink", args[0]))
-	}
-	smallest(a.out, sum)
-	if repeats, _ := cmd.Flags().GetBool("schedule"); !repeats { // the flag exists
-		return true, nil
+	if err := a.printProof(sum, args[0]); err != nil || !repeats {
+		return true, err
 	}
 	return true, a.proofOnly(cmd, args[0]+" is only a history: it has no scenario to repeat")
+}
+
+// printProof prints the counterexamples of a violation, or returns an error if the subject has none.
+func (a *app) printProof(sum *reports.Summary, subject string) error {
+	if checker.Overall(sum.Checks) != checker.Fail {
+		return failure.WithCode(reports.ExitUnknown, fmt.Errorf("%s has no violation: there is nothing to shrink", subject))
+	}
+	smallest(a.out, sum)
+	return nil
 }
 
 // unrepeatable says why shrink can't repeat a run; "" = it can.

@@ -182,7 +182,11 @@ func (req *Request) adapt(s *scenarios.Scenario) {
 	if req.Adapt == nil {
 		return
 	}
-	settings, random := loadAndFaults(s), slices.Clone(s.Faults.Random)
+	var settings map[string]string
+	if req.Default {
+		settings = loadAndFaults(s)
+	}
+	random := slices.Clone(s.Faults.Random)
 	req.Adapt(s)
 	req.Default = req.Default && maps.Equal(settings, loadAndFaults(s))
 	req.chosenFaults = slices.Clone(s.Faults.Random)
