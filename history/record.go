@@ -119,6 +119,17 @@ type Fault struct {
 	Downtimes []Downtime `json:"downtimes,omitempty"`
 	// Release is the one that an upgrade or a downgrade has moved all targets to.
 	Release string `json:"release,omitempty"`
+	// Switches has the members that it has given another build, even if it has failed. Histories of 0.7.0 and earlier lack it.
+	Switches []Switch `json:"switches,omitempty"`
+}
+
+// Switch is the moment from which a member has another build.
+type Switch struct {
+	Node NodeID        `json:"node"`
+	At   time.Duration `json:"at"`
+	From string        `json:"from"`
+	To   string        `json:"to"`
+	Back bool          `json:"back,omitempty"` // it is a downgrade
 }
 
 // Downtime lasts from asking a member to shut down until it is started again.
@@ -257,6 +268,8 @@ type Evidence struct {
 	Sent     *Sent      `json:"sent,omitempty" text:"-"` // nil = its messages to other members couldn't be read
 	// ReceivedAt has the times of the snapshots that Received counts. Older histories lack it.
 	ReceivedAt []time.Duration `json:"received_at,omitempty"`
+	// InstalledAt is ReceivedAt for a store with a target file. Only the logs of etcd-io/raft and hashicorp/raft show it.
+	InstalledAt []time.Duration `json:"installed_at,omitempty"`
 	// LogIncomplete says that Crashes may lack reports, because the log couldn't be read or had too many. Notes has the reason.
 	LogIncomplete bool `json:"log_incomplete,omitempty"`
 	// Unwatched says why a crash of the server behind the member's command may have gone unnoticed; "" = there is no such reason.

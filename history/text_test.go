@@ -57,10 +57,10 @@ response 0 [6ms] rev=7 progress
 watch 1 n1 [1ms 10s] load key=a fragment no-put no-delete needs-leader stream=2 resumes=0 user=u1:secret error="watcher was cancelled"
 response 1 [7ms] rev=8 cluster=9 term=2 fragment
 fault 0 [8s 8.1s 10s 10.3s] kill leader nodes=(n2) took-effect evidence=("pid 41 is gone") leader-before=n2 term-before=3 step="at 8s for 2s kill leader"
-fault 1 [9s 9s 9s 9s] compact one nodes=(n1) shape=plain effects=(compacts) error="no leader" output=("it failed") beside unprompted unaimed repeated missed-syncs revived held-back killed=(n1) restarted=(n1) abandoned=(n1) wiped=(n1) failures=(strike) storm link=(n1 n2) purpose=forced-election downtimes=((n1 9s 10s)) release=3.6.5
+fault 1 [9s 9s 9s 9s] compact one nodes=(n1) shape=plain effects=(compacts) error="no leader" output=("it failed") beside unprompted unaimed repeated missed-syncs revived held-back killed=(n1) restarted=(n1) abandoned=(n1) wiped=(n1) failures=(strike) storm link=(n1 n2) purpose=forced-election downtimes=((n1 9s 10s)) release=3.6.5 switches=((n1 10s 3.7.0 3.6.5 true))
 status n1 [3s] up running member=81 leader=n2 term=3 index=40 applied=39 rev=8 hash=9f2c db=20480 errors=(NOSPACE) usage=(2s 3s 4096 1024 20ms 512 (3 1) 4ms (1) 1ms true)
 status n2 [4s] down killed members=(n1 n2) inferred late=300ms unserved=refused refusal=refused stacks=("2 × sync.Mutex.Lock in main.serve") unreadable=(hash) problem=absent
-evidence n1 member=81 restarts=1 received=2 hash=(9 4 123) survival=(1 2 3 4 5 6 7 8 9 10 11) hung=(3s 1m4s (closing)) notes=("no snapshot") outside=wal data-outside question=settings received-at=(2s 5s) log-incomplete unwatched=hidden misses-syncs
+evidence n1 member=81 restarts=1 received=2 hash=(9 4 123) survival=(1 2 3 4 5 6 7 8 9 10 11) hung=(3s 1m4s (closing)) notes=("no snapshot") outside=wal data-outside question=settings received-at=(2s 5s) installed-at=(3s) log-incomplete unwatched=hidden misses-syncs
 lead n1 [1s] term=5
 sent n1 messages=3
 wal n1 first=1 commit=2 term=5

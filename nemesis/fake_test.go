@@ -372,6 +372,11 @@ func (f fakeReleases) Running(_ context.Context, n history.NodeID) (string, erro
 	defer f.mu.Unlock()
 	return f.Names()[50+f.releases[n]], nil
 }
+func (f fakeReleases) Current(n history.NodeID) int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return 50 + f.releases[n]
+}
 func (f fakeReleases) AllowDowngrade(_ context.Context, _ history.NodeID, release int) error {
 	return f.move("allow "+f.Names()[release], func() {})
 }

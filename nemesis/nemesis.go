@@ -167,6 +167,7 @@ type notes struct {
 	link              []history.NodeID // see history.Fault
 	downtimes         []history.Downtime
 	release           string
+	switches          []history.Switch
 	joined            map[history.NodeID]rejoin.Join
 	held              func() int64 // returns the bytes in the connection that the fault holds
 }

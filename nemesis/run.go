@@ -332,7 +332,7 @@ func (r *run) inject(ctx context.Context, patience time.Duration, fault Fault, h
 		hit.struck()
 	}
 	f.Active, f.Killed, f.Link = r.Now(), hit.notes.killed, hit.notes.link
-	f.Downtimes, f.Release = hit.notes.downtimes, hit.notes.release
+	f.Downtimes, f.Release, f.Switches = hit.notes.downtimes, hit.notes.release, hit.notes.switches
 	if err != nil {
 		fail(f, history.FailedToStrike, fmt.Errorf("inject: %w", err))
 	}
