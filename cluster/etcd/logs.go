@@ -19,15 +19,10 @@ func (n *node) readLog(epoch time.Time, skew time.Duration, e *history.Evidence)
 		if term, ok := becameLeader(line, ids); ok {
 			e.Leads = append(e.Leads, history.Lead{At: at, Term: term})
 		}
-		if gotSnapshot(line) {
+		if members.GotSnapshot(line) {
 			e.Received, e.ReceivedAt = e.Received+1, append(e.ReceivedAt, at)
 		}
 	}}, e)
-}
-
-// gotSnapshot reports whether a line is the second of the two that Raft logs for a snapshot from the leader.
-func gotSnapshot(line string) bool {
-	return strings.Contains(line, " restored snapshot [index: ") && !strings.Contains(line, "lastindex")
 }
 
 var leaderLine = regexp.MustCompile(`([0-9a-f]+) became leader at term (\d+)`)

@@ -83,10 +83,3 @@ func TestNoSpace(t *testing.T) {
 		}
 	}
 }
-
-func TestASnapshotCountsOnce(t *testing.T) {
-	if gotSnapshot("1f [commit: 371, lastindex: 371, lastterm: 8] restored snapshot [index: 371, term: 8]") ||
-		!gotSnapshot("1f [commit: 371] restored snapshot [index: 371, term: 8]") {
-		t.Error("only Raft's second line should count")
-	}
-}

@@ -23,6 +23,7 @@ func (s *Summary) Observed() []Scope {
 		return nil
 	}
 	all := []Scope{
+		{"builds", s.buildParts()}, {"upgrade", s.meetingParts()},
 		{"exited", firstFew(s.exitParts())}, {"killed", firstFew(s.killedParts())},
 		{"majority", s.majorityParts()}, {"snapshots", s.snapshotParts()},
 		{"data loss", s.lossParts()}, {"prolonged", firstFew(s.prolongedParts())},

@@ -61,6 +61,7 @@ type Summary struct {
 	Beside      []string        // routine work beside the faults
 	Storm       []history.Fault // the steps of a storm that took effect; Faults has the storm as a whole
 	AfterLoad   []history.Fault // those that the final reads needed
+	Meetings    []Meeting       // of its builds
 	Lanes       []Lane
 	Leaders     []Leader
 	Elections   []Election     // by the members' messages
@@ -104,6 +105,7 @@ type Summary struct {
 	notes       []string
 	figures     map[string]units.Quantity // by name
 	coverage    []history.Coverage
+	builds      builds
 	chosen      []string // see Options.Chosen
 	needsChosen bool     // see Options.NeedsChosen
 	cut         string   // see CutOff
@@ -245,7 +247,8 @@ func (t *Tally) Summarise(results []checker.Result, opts Options) *Summary {
 	s.Lanes = lanes(h)
 	s.Faults, s.Beside = t.faults.list(t, h.Meta.HasTrait(traits.Imported)), beside(h)
 	s.measureMembers(h, t.faults, t.service)
-	s.Storm = stormSteps(h)
+	s.Storm, s.builds = stormSteps(h), buildsOf(h)
+	s.Meetings = s.meetings(h, t.oldData.read)
 	s.LeadersSeen, s.reelections = leadersSeen(h)
 	s.Outcomes, s.Errors = s.outcomes(&t.outcomes), s.errorLines(t.errors)
 	s.retries, s.notes = t.retries.line(&h.Meta), slices.Concat(h.Meta.Notes, s.connectionNotes(), opts.Notes)

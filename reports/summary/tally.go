@@ -37,6 +37,7 @@ type Tally struct {
 	joiner     latency.Joiner
 	yield      Yield
 	unfamiliar unfamiliarTally
+	oldData    oldDataTally
 	expiry     *expiryTally // nil = the load leaves no leases to expire
 
 	// These are known after Finish.
@@ -52,7 +53,7 @@ func NewTally(s *history.Stream, stated []claims.Claim) *Tally {
 	t.errors = errorTally{}
 	t.service = newServiceTally(ofScenario(h))
 	t.expiry = newExpiryTally(&h.Meta)
-	t.demand = demand.New(h)
+	t.demand, t.oldData = demand.New(h), newOldDataTally(buildsOf(h))
 	if !h.Meta.Untimed {
 		t.end = t.demand.Load().To
 	}
@@ -87,6 +88,7 @@ func (t *Tally) Add(p *history.Piece) {
 		t.sent.add(op)
 		t.demand.Add(op)
 		t.service.add(op)
+		t.oldData.add(op)
 		if op.Stage == history.Warmup && op.Result.Error != "" && t.stream.Outline.Meta.LoadStart == 0 { // the preload failed, and ended the run
 			t.outcomes.add(op)
 			t.errors.add(op)

@@ -115,6 +115,8 @@ var words = []struct{ Key, English, Chinese string }{
 	{"scope expiry", "expiry", "租约到期"},
 	{"scope data loss", "data loss", "数据丢失"},
 	{"scope retries", "retries", "重试"},
+	{"scope builds", "builds", "构建版本"},
+	{"scope upgrade", "upgrade", "升级"},
 	{"scope snapshots", "snapshots", "快照"},
 	{"scope space", "space", "空间"},
 	{"scope note", "note", "备注"},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -131,7 +132,12 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 			e.Notes = append(e.Notes, fmt.Sprintf("log: %v", err))
 			e.LogIncomplete = true
 		} else {
-			m.ReadLog(members.Reading{Name: m.Log, Epoch: r.epoch, Skew: epoch.Sub(r.epoch), Ignore: isFatal}, &e)
+			noteSnapshot := func(at time.Duration, line string) {
+				if members.GotSnapshot(line) {
+					e.InstalledAt = append(e.InstalledAt, at)
+				}
+			}
+			m.ReadLog(members.Reading{Name: m.Log, Epoch: r.epoch, Skew: epoch.Sub(r.epoch), Ignore: isFatal, Each: noteSnapshot}, &e)
 		}
 		all = append(all, e)
 	}
