@@ -34,7 +34,7 @@ Only the runs that belong to findings are kept. runs/findings.html lists the fin
 With --base, the hunt tests a code change. It prefers scenarios that cover the changed lines, and repeats each failure
 on the older build, the base. If the change caused the failure, the result names the responsible part of the diff. An
 inconclusive comparison gets extra time: as much as the budget, and at least 5 minutes. If that isn't enough, the
-verdict is UNKNOWN.
+verdict is UNKNOWN. If the store promises rolling-upgrades, some runs start on the base and upgrade it to the change.
 
 Both builds also run the same test programs, which are sequences of requests from one client. If a response differs, the
 verdict is CHANGED, which only fails the hunt with --same-answers.
@@ -122,6 +122,7 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 	if err != nil {
 		return err
 	}
+	olderBuild := takeOlderBuild(base)
 	if call.untraceable != "" {
 		r.skip("simulated time", capability.Lack{Reason: call.untraceable})
 	}
@@ -168,6 +169,7 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 		if err != nil {
 			return cmp.Or(exit(c.Signal()), err)
 		}
+		call.planUpgrades(&opts, olderBuild, change)
 		c.Budget = call.budget + opts.Overtime
 		opts.SideBySide, opts.UntilUntraceable = c.Admits != nil, !chosen && change == nil
 		return a.conductHunt(ctx, call, c, opts)

@@ -29,6 +29,7 @@ func addSearching(cmd *cobra.Command) *searching {
 	s.flags.add(cmd, map[string]string{
 		"target": "", "binary": "", "etcd": "", "net": "", "level": "", "checks": "",
 
+		"upgrade-from":       "mostly test upgrades from this build: a Git revision, a version, a directory, or a target file",
 		"node-arg":           "extra server flag, or a setting of a target file; may be repeated",
 		"snapshot-count":     "number of log entries between snapshots; default: varies from run to run",
 		"heartbeat-interval": "time between the leader's heartbeats; default: varies from run to run",

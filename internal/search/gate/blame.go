@@ -20,8 +20,9 @@ import (
 type Blame struct {
 	Verdict blame.Verdict `json:"verdict"`
 	blame.Facts
-	Place    *Place `json:"place,omitempty"` // nil = it hasn't been looked for
-	Finished bool   `json:"finished"`        // no further experiment is planned
+	Place    *Place `json:"place,omitempty"`  // nil = it hasn't been looked for
+	Builds   Builds `json:"builds,omitempty"` // for an outcome of an upgrade
+	Finished bool   `json:"finished"`         // no further experiment is planned
 }
 
 // NewBlame returns that of an outcome whose comparison is still to come.
@@ -69,6 +70,8 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, shows Questi
 		switch answer := shows(r, blame.Base); {
 		case answer != bisect.Unknown:
 			b.OnBase.Add(answer == bisect.Present)
+		case base.Target.UpgradeFrom != "": // an upgrade is only blamed if it passes with the base on both sides
+			b.Unjudged++
 		case r.Exit() == reports.ExitUsage || neverStarted(r):
 			b.Refused++
 		default:

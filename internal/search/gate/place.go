@@ -97,9 +97,12 @@ func (g *Gate) parts() (parts []*change.Hunk) {
 	return parts
 }
 
+// missedBelow is the chance of missing a finding below which a build counts as free of it.
+const missedBelow = .05
+
 // showsIn reports whether a build shows a finding. It tries so many seeds that it would rarely miss one that shows at the given rate.
 func showsIn(l *lab.Lab, s *scenarios.Scenario, shows Question, rate blame.Count, more func() bool) bool {
-	const missedBelow, mostSeeds, mostUnjudged = .05, 20, 3
+	const mostSeeds, mostUnjudged = 20, 3
 	absent := 0
 	for seed := 1; seed <= mostSeeds && more() && rate.ChanceOfMissing(absent) > missedBelow; seed++ {
 		switch shows(try(l, s, seed), blame.Change) {

@@ -66,7 +66,7 @@ func (h *Hunt) coverage() []history.Coverage {
 				Gap: fmt.Sprintf("no cluster of %s has started", verdict.Count(nodes, "member"))})
 		}
 	}
-	all = slices.Concat(all, h.skippedSeeds(), h.opts.Space.Gaps)
+	all = slices.Concat(all, h.upgradeCoverage(), h.skippedSeeds(), h.opts.Space.Gaps)
 	all = append(all, h.unmetRequests(all)...)
 	for i := range all {
 		if !all[i].Short() {

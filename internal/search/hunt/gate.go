@@ -83,6 +83,7 @@ func (h *Hunt) judge(l *lab.Lab, f *Finding) {
 		h.compare(l, f)
 	}
 	if b.Guilty() {
+		h.separateBuilds(l, f)
 		h.opts.Gate.Locate(l, b, h.comparedScenario(f), h.question(f), h.inTime(.75))
 		if f.located = true; f.Trouble == nil && f.Cause == nil {
 			study.Follow(l, &f.Case, h.studyOptions(f, h.share(1, max(studyOfGuilty, runsOfGuilty*f.took))))

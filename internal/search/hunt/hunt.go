@@ -61,6 +61,8 @@ type Options struct {
 	Accepted []accepted.Entry
 	// Gate is the change that the hunt is to judge; nil = there is none. It needs Code.
 	Gate *gate.Gate
+	// NoUpgrades says why a hunt that judges a change doesn't upgrade the base to it; "" = it does, or there is no change.
+	NoUpgrades string
 	// SameAnswers has a hunt that judges a change fail if that changes an answer.
 	SameAnswers bool
 	// UntilFail has the hunt try no more scenarios once it has a violation, or a changed answer that fails it.

@@ -28,7 +28,7 @@ func (h *Hunt) notes(full bool) (rows [][]string) {
 		}
 	}
 	missing, untested, untried := h.gaps()
-	rows = slices.Concat(rows, missing.rows(), h.programNotes())
+	rows = slices.Concat(rows, h.upgradeNotes(), missing.rows(), h.programNotes())
 	topics := append(h.state.otherOutcomes(), untested)
 	if !full { // the notes of the search have that list
 		topics = append(topics, untried)

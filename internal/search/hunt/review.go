@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
@@ -16,7 +17,7 @@ func (f *Finding) blameFacts() [][]string {
 	if b == nil {
 		return nil
 	}
-	return append([][]string{{string(b.Verdict), b.Evidence()}}, placeFacts(b.Place)...)
+	return slices.Concat([][]string{{string(b.Verdict), b.Evidence()}}, f.buildFacts(), placeFacts(b.Place))
 }
 
 // placeFacts describes a place, which may be nil.
@@ -43,6 +44,9 @@ func (h *Hunt) Remarks() (all []ci.Remark) {
 		switch b := f.Blame; {
 		case b.Guilty() && b.Place != nil:
 			text := f.First + ". " + b.Evidence()
+			if b.Builds == gate.BothBuilds {
+				text += ". It only occurs in an upgrade from the base"
+			}
 			if len(b.Place.Hunks) > 1 {
 				text += ". The cause is " + b.Place.String()
 			}

@@ -58,6 +58,7 @@ var passes = []pass{
 
 	{Truncate, []*Form{programForm}, (*Reducer).truncateProgram, true},
 
+	{Faults, nil, (*Reducer).useOneBuild, true},
 	{Faults, []*Form{programForm}, (*Reducer).shrinkProgram, true},
 	{Faults, []*Form{stormForm}, (*Reducer).removeStorm, true},
 	{Faults, []*Form{stormForm}, (*Reducer).foldRounds, true},

@@ -32,6 +32,7 @@ type Entry struct {
 var All = []Entry{
 	{"calibration", schedule.Calibration, newCalibration, true},
 	{"textbook", schedule.Textbook, newTextbook, true},
+	{"upgrades", schedule.Upgrades, newUpgrades, true},
 	{"storms", schedule.Storms, newStorms, true},
 	{"trials", schedule.Trials, newTrials, true},
 	{"storm-mutants", schedule.StormMutants, newStormMutants, true},
@@ -77,14 +78,17 @@ func (r *Run) file(name string) string { return filepath.Join(r.Dir, name) }
 
 func (r *Run) isProgram() bool { return len(r.Scenario.Load.Program) > 0 }
 
+// isUpgrade reports whether the members began on another build. Only the generator of such runs can vary them.
+func (r *Run) isUpgrade() bool { return r.Scenario.Target.UpgradeFrom != "" }
+
 // reusable reports whether a run has passed, and can be repeated with changes.
 func (r *Run) reusable() bool {
-	return r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 && !r.isProgram()
+	return r.Exit() == reports.ExitPass && len(r.Scenario.Timing.Holds) == 0 && !r.isProgram() && !r.isUpgrade()
 }
 
 // sparse reports whether a run has so few faults that it shows what follows from which.
 func (r *Run) sparse() bool {
-	return r.Summary != nil && !r.isProgram() && !r.Scenario.Faults.HasStorm()
+	return r.Summary != nil && !r.isProgram() && !r.isUpgrade() && !r.Scenario.Faults.HasStorm()
 }
 
 // stateless implements the optional parts of a Generator.

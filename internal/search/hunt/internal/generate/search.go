@@ -48,7 +48,8 @@ type State struct {
 	// Timers has the first one that each function of the server has set. LongestFault says which of them a fault has outlasted.
 	Timers       map[string]time.Duration `json:"timers_ns,omitempty"`
 	LongestFault time.Duration            `json:"longest_fault_ns,omitempty"`
-	Learned      *Learned                 `json:"learned,omitempty"` // nil = the store needs no learning
+	Upgrades     *Upgrades                `json:"upgrades,omitempty"` // nil = no run has begun on another build
+	Learned      *Learned                 `json:"learned,omitempty"`  // nil = the store needs no learning
 }
 
 // Broken reports whether a stored state has values that no hunt writes.

@@ -23,7 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-//go:embed seeds textbook corpus
+//go:embed seeds textbook upgrades corpus
 var builtIn embed.FS
 
 // BuiltInCorpus has the entries that come with Whitewater, in a directory corpus/NAME for each store. Tests replace it, so that renewing

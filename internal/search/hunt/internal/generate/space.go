@@ -49,6 +49,9 @@ type Space struct {
 	Programs string
 	// DefaultSettings says that the server keeps its own settings and limits, apart from those in Base.
 	DefaultSettings bool
+	// UpgradeFrom is the build from which some scenarios upgrade the members; "" = none do. Rollbacks says that they may also go back to it.
+	UpgradeFrom string
+	Rollbacks   bool
 	// Corpus is the directory with the user's seeds, in which the hunt also keeps scenarios for later hunts; "" = there is none.
 	Corpus string
 

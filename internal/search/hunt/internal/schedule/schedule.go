@@ -20,6 +20,7 @@ type Share string
 const (
 	Calibration   Share = "calibration"
 	Textbook      Share = "textbook"
+	Upgrades      Share = "upgrades"
 	Storms        Share = "storms"
 	Trials        Share = "trials"
 	StormMutants  Share = "storm mutants"
@@ -51,6 +52,7 @@ var weights = []struct {
 }{
 	{Calibration, [4]float64{1e6, 1e6, 1e6, 1e6}, headStart{150, math.Inf(1)}}, // others wait for it, so it must be asked before them
 	{Textbook, [4]float64{0, 20, 0, 10}, headStart{300, math.Inf(1)}},
+	{Upgrades, [4]float64{2000, 2000, 30, 45}, headStart{500, 45}}, // without a change, the user has asked for them
 	{Scenarios, [4]float64{72, 40, 15, 8}, headStart{}},
 	{Directed, [4]float64{0, 0, 45, 25}, headStart{240, 90}},
 	{UntriedFaults, [4]float64{72, 40, 15, 8}, headStart{20, 70}},

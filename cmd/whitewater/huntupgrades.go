@@ -1,0 +1,43 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/basebuild"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/search/hunt"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// takeOlderBuild removes what --upgrade-from has given the scenario that all runs of a hunt share, and returns the build's name. Only some
+// of the runs begin on it.
+func takeOlderBuild(base *scenarios.Scenario) string {
+	name := base.Target.UpgradeFrom
+	if name != "" {
+		base.Target.UpgradeFrom, base.Faults.At = "", nil
+	}
+	return name
+}
+
+// planUpgrades says from which build a hunt upgrades the members: the one that the user has named, or else the base of the change, if the
+// store promises that. change may be nil. opts must have its Space and its Profile.
+func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *basebuild.Proposal) {
+	space, promises := opts.Space, opts.Profile("").Promises
+	space.UpgradeFrom, space.Rollbacks = named, slices.Contains(promises, history.Rollbacks)
+	if named != "" || change == nil {
+		return
+	}
+	obstacle, allowsRollback := change.Pair.UpgradeRules()
+	switch {
+	case !slices.Contains(promises, history.RollingUpgrades):
+		opts.NoUpgrades = "the target file lacks promises: [" + history.RollingUpgrades + "]"
+	case call.search.options().Faults:
+		opts.NoUpgrades = "--nemesis has chosen other faults; add --upgrade-from to test them, too"
+	case call.programs == hunt.OnlyPrograms:
+		opts.NoUpgrades = "--programs only leaves them out"
+	case obstacle != "":
+		opts.NoUpgrades = obstacle
+	default:
+		space.UpgradeFrom, space.Rollbacks = change.Pair.BaseName(), space.Rollbacks && allowsRollback
+	}
+}
