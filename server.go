@@ -26,12 +26,18 @@ func (c Config) amendment(t *testing.T, r *runner.Runner) (amend func(*target.St
 		program, err = build(t, c.Build)
 	}
 	return func(store *target.Store) {
-		env := map[string]string{}
-		maps.Copy(env, store.Env)
-		maps.Copy(env, c.Env)
-		store.Env, store.Simulate.Server = env, cmp.Or(pkg, store.Simulate.Server)
+		c.addEnv(store)
+		store.Simulate.Server = cmp.Or(pkg, store.Simulate.Server)
 		store.Command = append([]string{cmp.Or(program, store.Command[0])}, store.Command[1:]...)
 	}, err
+}
+
+// addEnv gives the members of any build the test's variables.
+func (c Config) addEnv(store *target.Store) {
+	env := map[string]string{}
+	maps.Copy(env, store.Env)
+	maps.Copy(env, c.Env)
+	store.Env = env
 }
 
 // simulatedPackage returns the package that a simulation builds. If the test chooses a version, an import path stays as it is, because

@@ -182,6 +182,7 @@ func (c Config) check(t *testing.T) (r *runner.Runner, checked *runner.Checked, 
 		r.Drivers = []cluster.Driver{c.Driver}
 	} else {
 		req.Changes = []runner.Change{{Path: "target.name", Value: cmp.Or(c.Target, defaultTarget)}}
+		r.AmendOthers = c.addEnv
 		if r.Amend, err = c.amendment(t, r); err != nil {
 			return nil, nil, err
 		}

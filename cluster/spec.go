@@ -49,17 +49,20 @@ type FileLog struct {
 
 // Spec describes the cluster to launch. Zero fields mean the driver's default.
 type Spec struct {
-	Nodes         int      // members: 1 to 9
-	Hosts         []Host   // machines for the members, which take turns; none = this one
-	Kube          *Kube    // has the members run in pods; nil = on this machine, or on Hosts
-	Dir           string   // the run folder; members live in Dir/nodes/n1/…
-	Binary        string   // path of the server program; "" = the built-in one
-	Release       string   // release to build and run in place of Binary, if the driver can; "" = none
-	Upgrades      []string // releases to which faults upgrade the members, one after the other
+	Nodes         int    // members: 1 to 9
+	Hosts         []Host // machines for the members, which take turns; none = this one
+	Kube          *Kube  // has the members run in pods; nil = on this machine, or on Hosts
+	Dir           string // the run folder; members live in Dir/nodes/n1/…
+	Binary        string // path of the server program; "" = the built-in one
+	Release       string // release to build and run in place of Binary, if the driver can; "" = none
 	Args          []string
 	Heartbeat     time.Duration
 	Election      time.Duration
 	SnapshotCount int // log entries between snapshots
+	// UpgradeFrom is the server on which members start, until a fault upgrades them to Binary or Release, and Upgrades are the ones after that.
+	// Each is a release, the absolute path of a binary, or BuiltIn. The driver of a target file gets its builds with its store instead.
+	UpgradeFrom string
+	Upgrades    []string
 	// From is a snapshot, or the data folders of all members, of which members get copies. Without Reveal, nothing that may show its keys or
 	// values is kept, whatever KeepData says.
 	From   []string
@@ -121,6 +124,9 @@ type Spec struct {
 	Log       *slog.Logger // nil = discard
 	ClientLog io.Writer    // log of client libraries; nil = discard
 }
+
+// BuiltIn is the name of the server that is part of this program, where a release could be named.
+const BuiltIn = "built-in"
 
 // Tools provides a store's programs to a driver.
 type Tools struct {

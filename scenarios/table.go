@@ -44,7 +44,7 @@ func targetTable(t *Target, n Names) object {
 		{"binary", "path of the server binary; default: the built-in one. For a simulation, give a checkout directory or, with a target file, a version: `v2.10.22`, or `MODULE@VERSION` for a library", text{&t.Binary}},
 		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", vetted{text{&t.Etcd}, n.Release}},
 		{"upgrade-from", "build on which members start, until the `upgrade` fault installs the target's own: a Git revision, a version, a directory, or a target file (docs/STORES.md#upgrades)", optional{text{&t.UpgradeFrom}, t.UpgradeFrom != ""}},
-		{"upgrades", "etcd releases that the `upgrade` fault installs, in order; the `downgrade` fault uses a release with an earlier minor version", vetted{textList{&t.Upgrades}, n.Release}},
+		{"upgrades", "builds that the `upgrade` fault installs after the target's own, in order, named as in `upgrade-from`; an etcd release with an earlier minor version is for the `downgrade` fault", textList{&t.Upgrades}},
 		{"from", "start from a snapshot (plain, zip, gzip, zlib, or LZW), or from the data directories of all voting members (docs/REHEARSALS.md)", textList{&t.From}},
 		{"reveal", "allow keys and values of the initial data to be saved in the run's directory, in full logs, command output, and the members' data", optional{boolean{&t.Reveal}, t.Reveal}},
 		{"version", "version that the members must report: 3.7.3, or 3.7 for any 3.7 release", text{&t.Version}},

@@ -52,6 +52,9 @@ func (s *Scenario) misfits() (all []complaint) {
 	if s.Target.Etcd != "" && !store.Has(traits.EtcdServer) {
 		all = append(all, complaint{"target.etcd", fmt.Sprintf("can't be combined with target.name %q", s.Target.Name)})
 	}
+	if s.Target.UpgradeFrom != "" && s.Target.Version != "" {
+		all = append(all, complaint{"target.version", "can't be combined with target.upgrade-from, because members start with another version"})
+	}
 	if s.Target.Net && s.Target.Direct {
 		all = append(all, complaint{"target.net", "can't be combined with target.direct, which bypasses the proxies between members"})
 	}
@@ -82,7 +85,7 @@ func (t *Target) ofEtcd() string {
 		name  string
 		given bool
 	}{
-		{"upgrades", len(t.Upgrades) > 0}, {"version", t.Version != ""}, {"heartbeat-interval", t.Heartbeat != 0},
+		{"version", t.Version != ""}, {"heartbeat-interval", t.Heartbeat != 0},
 		{"snapshot-count", t.SnapshotCount != 0}, {"tls", t.TLS}, {"auth-token", t.AuthToken != ""},
 		{"unsafe-no-fsync", t.UnsafeNoFsync}, {"assertions", t.Assertions}, {"front", t.Fronted()},
 	} {

@@ -13,18 +13,90 @@ const upgradeTime = 20 * time.Second
 // HasOtherBuilds reports whether members can run another build than the target's own.
 func (t *Target) HasOtherBuilds() bool { return t.UpgradeFrom != "" || len(t.Upgrades) > 0 }
 
-// FitUpgrades makes the faults of `at` match Target.Upgrades after the releases have changed. Releases that no step would reach get steps
+// OtherBuilds returns a new list with UpgradeFrom, if that is set, and Upgrades.
+func (t *Target) OtherBuilds() []string {
+	if t.UpgradeFrom == "" {
+		return slices.Clone(t.Upgrades)
+	}
+	return append([]string{t.UpgradeFrom}, t.Upgrades...)
+}
+
+// RenameOtherBuilds replaces the names that OtherBuilds returns.
+func (t *Target) RenameOtherBuilds(names []string) {
+	if t.UpgradeFrom != "" {
+		t.UpgradeFrom, names = names[0], names[1:]
+	}
+	if len(names) > 0 {
+		t.Upgrades = names
+	}
+}
+
+// AddUpgrades adds a rolling upgrade to each build after the first one, at even intervals before the first fault that has a time. If the load
+// may become longer, it makes room for them.
+func (s *Scenario) AddUpgrades(mayExtend bool) {
+	s.Faults.At = slices.Clone(s.Faults.At)
+	builds := time.Duration(len(s.Target.OtherBuilds()) + 1)
+	if mayExtend {
+		s.postpone(builds*upgradeTime - s.timeBeforeSteps())
+	}
+	interval := (s.timeBeforeSteps() / builds).Truncate(time.Millisecond)
+	for at := interval; at < builds*interval; at += interval {
+		s.Faults.At = append(s.Faults.At, Step{T: at, Do: "upgrade", For: min(time.Second, interval/2)})
+	}
+}
+
+// timeBeforeSteps returns how long the load lasts before its storm, or the first fault that has a time.
+func (s *Scenario) timeBeforeSteps() time.Duration {
+	first := s.Load.Duration
+	if len(s.Faults.Storm.Of) > 0 {
+		first = min(first, s.Faults.Storm.T)
+	}
+	for _, step := range s.Faults.At {
+		if step.T > 0 { // one at the very start may be meant for the forming cluster
+			first = min(first, step.T)
+		}
+	}
+	return first
+}
+
+// postpone makes the beginning of the load longer, if the time is positive.
+func (s *Scenario) postpone(by time.Duration) {
+	if by <= 0 {
+		return
+	}
+	s.Load.Duration += by
+	for i, step := range s.Faults.At {
+		if step.T > 0 {
+			s.Faults.At[i].T += by
+		}
+	}
+	if len(s.Faults.Storm.Of) > 0 {
+		s.Faults.Storm.T += by
+	}
+	if len(s.Load.Stages) > 0 && s.Load.Stages[0].For > 0 {
+		s.Load.Stages = slices.Clone(s.Load.Stages)
+		s.Load.Stages[0].For += by
+	}
+}
+
+// FitUpgrades makes the faults of `at` match the target's builds after the releases have changed. Releases that no step would reach get steps
 // after the last upgrade, for which the load becomes longer. It returns the steps that it left out, because they have no release to go to.
 func (s *Scenario) FitUpgrades() (left []Step) {
 	steps := slices.SortedStableFunc(slices.Values(s.Faults.At), func(a, b Step) int { return cmp.Compare(a.T, b.T) })
 	releases := append([]string{s.Target.Etcd}, s.Target.Upgrades...)
+	if s.Target.UpgradeFrom != "" {
+		releases = slices.Insert(releases, 0, s.Target.UpgradeFrom)
+	}
 	upgrades := 0 // that are still to come
 	for _, step := range steps {
 		if step.Do == "upgrade" {
 			upgrades++
 		}
 	}
-	if upgrades == 0 || slices.Contains(s.Faults.Random, "upgrade") {
+	isPartial := func(step Step) bool { // the user has then chosen the build of each member
+		return (step.Do == "upgrade" || step.Do == "downgrade") && step.Target != "" && step.Target != "all"
+	}
+	if upgrades == 0 || slices.ContainsFunc(steps, isPartial) || slices.Contains(s.Faults.Random, "upgrade") {
 		return nil
 	}
 	s.Faults.At = nil
@@ -34,7 +106,7 @@ func (s *Scenario) FitUpgrades() (left []Step) {
 		step := planned
 		step.T += added
 		switch {
-		case step.Do == "upgrade" && at == len(releases)-1, step.Do == "downgrade" && (at == 0 || !downgradable(releases[at], releases[at-1])):
+		case step.Do == "upgrade" && at == len(releases)-1, step.Do == "downgrade" && (at == 0 || !s.Target.downgradable(releases[at], releases[at-1])):
 			left = append(left, planned)
 			continue
 		case step.Do == "downgrade":
@@ -53,8 +125,14 @@ func (s *Scenario) FitUpgrades() (left []Step) {
 	return left
 }
 
-// downgradable reports whether etcd can go from one release to another: one minor version back, and not before 3.5.
-func downgradable(from, to string) bool { return Minor(to) == Minor(from)-1 && Minor(to) >= 5 }
+// downgradable reports whether members may go back from one build to another. Between its minor versions, etcd only goes one back, and not
+// before 3.5.
+func (t *Target) downgradable(from, to string) bool {
+	if IsTargetFile(t.Name) || Minor(from) == 0 || Minor(to) == 0 {
+		return true
+	}
+	return to == t.UpgradeFrom && Minor(to) == Minor(from) || Minor(to) == Minor(from)-1 && Minor(to) >= 5
+}
 
 // Minor returns the 6 of a version such as 3.6.4; 0 = it isn't known.
 func Minor(version string) (minor int) {

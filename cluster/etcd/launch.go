@@ -290,6 +290,9 @@ func (s *system) configure(ctx context.Context) (err error) {
 				return members.Environment("launch "+string(id), err)
 			}
 		}
+		if len(s.programs) > 1 {
+			n.UseBuild(members.Build{Name: s.programs[0].name()})
+		}
 		if err := s.equip(ctx, n, s.programs[0]); err != nil {
 			return err
 		}

@@ -16,7 +16,6 @@ type node struct {
 	members.Member
 	id history.NodeID
 
-	build    atomic.Int32  // the place of its program among those of the system
 	removed  atomic.Bool   // from the cluster
 	statuses statusGate    // for Whitewater's own status requests
 	member   atomic.Uint64 // its ID, which changes when it is replaced

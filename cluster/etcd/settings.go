@@ -93,7 +93,7 @@ func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
 	}
 	rare := func() bool { return rng.IntN(4) == 0 }
 	for _, s := range rareSettings {
-		if value := s.value(rng); rare() && len(spec.Upgrades) == 0 { // the next release may lack the flag
+		if value := s.value(rng); rare() && !hasUpgrades(spec) { // the next release may lack the flag
 			f.add(b.first(s.name), value)
 			f.given[flagName(s.name)] = true // so it keeps this value
 		}
@@ -102,7 +102,7 @@ func (f *flags) vary(b *binary, spec cluster.Spec) (catchUp string) {
 		name, _, _ := strings.Cut(gate, "=")
 		return !rare() || !strings.Contains(b.help, name+"=")
 	})
-	if len(switched) > 0 && len(spec.Upgrades) == 0 {
+	if len(switched) > 0 && !hasUpgrades(spec) {
 		f.add(b.first("--feature-gates"), strings.Join(switched, ","))
 		if slices.Contains(switched, hashCheckGate) { // by default, its first check would come after the run
 			f.add(b.first(hashCheckFlag), "500ms")

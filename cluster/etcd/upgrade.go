@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -13,14 +14,18 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/members"
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
 
 // server is a server program with the flags that all members have.
 type server struct {
 	*binary
-	flags *flags
+	flags  *flags
+	suffix string // tells it from another program with the same version
 }
+
+func (p server) name() string { return p.version + p.suffix }
 
 // programs finds the program of the launch, and those of later upgrades.
 func programs(ctx context.Context, spec cluster.Spec) ([]server, error) {
@@ -32,23 +37,47 @@ func programs(ctx context.Context, spec cluster.Spec) ([]server, error) {
 			return nil, err
 		}
 	}
-	paths := []string{path}
-	for _, release := range spec.Upgrades {
-		if path, err = tools.Find(ctx, release, string(releases.Etcd)); err != nil {
-			return nil, err
-		}
-		paths = append(paths, path)
+	own, err := ask(ctx, tools, path)
+	if err != nil {
+		return nil, err
 	}
-	var all []server
-	for _, path := range paths {
-		b, err := ask(ctx, tools, path)
+	all := []server{{binary: own}}
+	for _, name := range spec.Upgrades {
+		b, err := findServer(ctx, tools, name)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, server{binary: b})
 	}
-	return all, nil
+	if spec.UpgradeFrom == "" {
+		return all, nil
+	}
+	b, err := findServer(ctx, tools, spec.UpgradeFrom)
+	if err != nil {
+		return nil, err
+	}
+	first := server{binary: b}
+	if b.version == own.version { // as two revisions usually have
+		first.suffix = " (previous)"
+	}
+	return slices.Insert(all, 0, first), nil
 }
+
+// findServer returns the program that an entry of Spec.Upgrades names.
+func findServer(ctx context.Context, tools *cluster.Tools, name string) (_ *binary, err error) {
+	path := name
+	switch {
+	case name == cluster.BuiltIn:
+		path = ""
+	case !filepath.IsAbs(name):
+		if path, err = tools.Find(ctx, name, string(releases.Etcd)); err != nil {
+			return nil, err
+		}
+	}
+	return ask(ctx, tools, path)
+}
+
+func hasUpgrades(spec cluster.Spec) bool { return spec.UpgradeFrom != "" || len(spec.Upgrades) > 0 }
 
 // upgrades is the cluster.Releases lever.
 type upgrades struct{ s *system }
@@ -72,7 +101,7 @@ func (u upgrades) inOrder() []server {
 // Names lists the versions.
 func (u upgrades) Names() (names []string) {
 	for _, p := range u.inOrder() {
-		names = append(names, p.version)
+		names = append(names, p.name())
 	}
 	return names
 }
@@ -87,18 +116,25 @@ func (u upgrades) Use(id history.NodeID, release int) error {
 		return fmt.Errorf("%s is %s, so its binary can't be replaced", id, state)
 	}
 	p := u.inOrder()[release]
-	n.build.Store(int32(slices.Index(u.s.programs, p)))
+	n.UseBuild(members.Build{Place: slices.Index(u.s.programs, p), Name: p.name()})
 	return u.s.equip(context.Background(), n, p) // the program was installed at the launch
 }
 
 // Current returns the place of a member's program.
 func (u upgrades) Current(id history.NodeID) int {
-	return slices.Index(u.inOrder(), u.s.programs[u.s.nodes[id].build.Load()])
+	return slices.Index(u.inOrder(), u.s.programs[u.s.nodes[id].Build().Place])
 }
 
-// Running returns the version that a member reports.
+// Running returns the version that a member reports. Only the program that its process was started from tells builds of one version apart.
 func (u upgrades) Running(ctx context.Context, id history.NodeID) (string, error) {
 	version, _, err := u.versions(ctx, id)
+	if err != nil {
+		return "", err
+	}
+	started, err := u.s.nodes[id].RunningBuild()
+	if p := u.s.programs[started.Place]; err == nil && p.version == version {
+		return p.name(), nil
+	}
 	return version, err
 }
 
@@ -120,9 +156,9 @@ const downgradeEvery = 200 * time.Millisecond
 // AllowDowngrade tells the cluster that members with an older release will join, and waits until all members have changed their data
 // accordingly. That takes etcd a few seconds.
 func (u upgrades) AllowDowngrade(ctx context.Context, id history.NodeID, release int) error {
-	minor := u.inOrder()[release].version
-	if parts := strings.SplitN(minor, ".", 3); len(parts) == 3 {
-		minor = parts[0] + "." + parts[1] + ".0"
+	minor := firstOfMinor(u.inOrder()[release].version)
+	if !slices.ContainsFunc(u.s.order, func(id history.NodeID) bool { return firstOfMinor(u.inOrder()[u.Current(id)].version) != minor }) {
+		return nil // the data has the same format
 	}
 	err := u.s.operate(ctx, id, "allow a downgrade to "+minor+" through", func(conn *grpc.ClientConn) error {
 		_, err := maintenance(conn).Downgrade(ctx, clientv3.DowngradeValidate, minor) // as operators are told to
@@ -150,4 +186,12 @@ func (u upgrades) AllowDowngrade(ctx context.Context, id history.NodeID, release
 		}
 	}
 	return nil
+}
+
+// firstOfMinor returns the 3.6.0 of a version such as 3.6.4.
+func firstOfMinor(version string) string {
+	if parts := strings.SplitN(version, ".", 3); len(parts) == 3 {
+		return parts[0] + "." + parts[1] + ".0"
+	}
+	return version
 }

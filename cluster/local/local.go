@@ -78,6 +78,9 @@ func (m *Machine) StartWith(c machine.Command, start func(procs.Command) (*procs
 	command.Tree = true // the server may be behind a script, an init process, or a supervisor
 	command.Ports = c.Ports
 	m.forget(c.Name)
+	if err := procs.AppendToLog(command.Log, c.Preface); err != nil {
+		return nil, err
+	}
 	started, err := start(command)
 	if err != nil {
 		return nil, err

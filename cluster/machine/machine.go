@@ -75,6 +75,8 @@ type Command struct {
 	Args []string
 	Env  []string // in addition to the machine's PATH, HOME, and TMPDIR
 	Log  string   // file in its working directory to which its output is appended
+	// Preface is appended to Log before the process starts. It isn't part of the process's Tail.
+	Preface string
 	// WholeLines keeps stdout and stderr from breaking each other's lines in Log, which then lags until Process.Tail is called or the
 	// process ends. Simulations ignore it, because Go doesn't buffer these streams.
 	WholeLines bool
@@ -114,6 +116,12 @@ type Process interface {
 type ServerWatcher interface {
 	// Servers returns what it has seen so far. It also works after the process has ended.
 	Servers() levers.Servers
+}
+
+// Inspector is a Process that can look at what it runs.
+type Inspector interface {
+	// Programs describes the executable, arguments, environment, and directory of the process and its descendants; "" = they aren't known.
+	Programs() string
 }
 
 // Clock is the time that one process sees. The methods are those of cluster.Clock.

@@ -18,7 +18,6 @@ import (
 	acceptance "github.com/whitewater-kv/whitewater/internal/findings/accepted"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt"
-	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/simulation/coverage"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -222,16 +221,16 @@ func (a *app) conductHunt(ctx context.Context, call *huntCall, c campaign.Campai
 }
 
 // completeOptions adds those that follow from the store and the budget, which begins now. change may be nil.
-func (r *running) completeOptions(ctx context.Context, opts *hunt.Options, base *scenarios.Scenario, change *basebuild.Proposal, budget time.Duration) error {
-	described, err := r.Store(base.Target.Name)
-	if err != nil {
-		return err
-	}
+func (r *running) completeOptions(ctx context.Context, opts *hunt.Options, base *scenarios.Scenario, change *basebuild.Proposal, budget time.Duration) (err error) {
 	opts.Store, opts.Target, opts.Simulated, opts.Spent = huntStore(r.Root), huntTarget(base), r.Simulated, r.Spent
 	opts.Seed = cmp.Or(opts.Seed, base.Seed)
 	if r.Simulated {
 		opts.Unbuilt = func(s *scenarios.Scenario) []string {
-			return r.Simulator.Unbuilt(simulation.Config{Scenario: s, Target: described})
+			cfg, err := r.Simulation(s)
+			if err != nil { // the run reports that
+				return nil
+			}
+			return r.Simulator.Unbuilt(cfg)
 		}
 	}
 	if opts.Code, err = r.codeOf(ctx, base); err == nil && r.Simulated {

@@ -38,6 +38,6 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 	case obstacle != "":
 		opts.NoUpgrades = obstacle
 	default:
-		space.UpgradeFrom, space.Rollbacks = change.Pair.BaseName(), space.Rollbacks && allowsRollback
+		space.UpgradeFrom, space.Rollbacks = change.Pair.Pinned, space.Rollbacks && allowsRollback
 	}
 }

@@ -25,16 +25,27 @@ func Provide(ctx context.Context, store *target.Store) error {
 	if err := ProvideImages(ctx, store, nil); err != nil {
 		return err
 	}
-	if store.Simulate.Server != "" && absent(store, store.Command[0]) {
-		if store.Simulate.Version != "" {
-			return &cluster.EnvironmentError{Doing: "build " + store.Name, Err: errors.New("simulate.version only applies to simulations"),
-				Hint: "add --simulate, or build " + store.Command[0] + " yourself"}
-		}
-		if err := BuildServer(ctx, store); err != nil {
+	for _, build := range store.EachBuild() {
+		if err := provideServer(ctx, build); err != nil {
 			return err
 		}
 	}
-	return provideClient(ctx, store, false)
+	first := store.EachBuild()[0]
+	err := provideClient(ctx, first, false)
+	store.Built = first.Built
+	return err
+}
+
+// provideServer builds the package of a store's server, if its command names a missing file.
+func provideServer(ctx context.Context, store *target.Store) error {
+	switch {
+	case store.Simulate.Server == "" || !absent(store, store.Command[0]):
+		return nil
+	case store.Simulate.Version != "":
+		return &cluster.EnvironmentError{Doing: "build " + store.Name, Err: errors.New("simulate.version only applies to simulations"),
+			Hint: "add --simulate, or build " + store.Command[0] + " yourself"}
+	}
+	return BuildServer(ctx, store)
 }
 
 // BuildServer builds the package of a store's server, which then takes the place of the program in its command.

@@ -36,10 +36,15 @@ func ProvideImages(ctx context.Context, store *target.Store, say func(step strin
 	if store == nil || store.Compose == nil {
 		return nil
 	}
-	if err := LoadCompose(ctx, store); err != nil {
-		return err
+	for _, build := range store.EachBuild() {
+		if err := LoadCompose(ctx, build); err != nil {
+			return err
+		}
+		if err := build.Compose.Provide(ctx, say); err != nil {
+			return err
+		}
 	}
-	return store.Compose.Provide(ctx, say)
+	return nil
 }
 
 // OfCompose returns a subject for the containers of a store's Compose file, and one for each of its settings that isn't applied. store may

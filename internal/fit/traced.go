@@ -15,6 +15,7 @@ type Traced struct {
 	Server, Client bool
 	// Commands are those for ready, leader, setup, and join, as far as they don't run the server's own program.
 	Commands bool
+	Upgrades bool // the server of a build that members are upgraded from or to
 }
 
 // TracedOf returns them for a scenario. store is that of its target file, or nil.
@@ -25,14 +26,24 @@ func TracedOf(s *scenarios.Scenario, store *target.Store) Traced {
 		return Traced{Server: traits.Of(s.Target.Name).Has(traits.EtcdServer) && s.Target.Binary != "" && !isCheckout}
 	}
 	hasClientProgram := store.Described == nil && store.API == ""
-	runsOtherProgram := func(command []string) bool {
-		return len(command) > 0 && len(store.Command) > 0 && command[0] != store.Command[0]
-	}
 	return Traced{
-		Server:   store.Simulate.Server == "" || store.Described.Is(described.Maelstrom), // its bridge starts a child process
+		Server:   TracesServer(store.OwnBuild()),
 		Client:   s.Target.Client != "" && store.API == "" || hasClientProgram && store.Simulate.Client == "",
-		Commands: slices.ContainsFunc([][]string{store.Ready.Command, store.Leader.Command, store.Setup, store.Join.Command}, runsOtherProgram),
+		Commands: slices.ContainsFunc(store.EachBuild(), runsOtherPrograms),
+		Upgrades: len(store.Builds) > 0 && slices.ContainsFunc(store.EachBuild(), TracesServer),
 	}
+}
+
+// TracesServer reports whether a simulation traces the server of one build.
+func TracesServer(store *target.Store) bool {
+	return store.Simulate.Server == "" || store.Described.Is(described.Maelstrom) // its bridge starts a child process
+}
+
+// runsOtherPrograms reports whether a store has commands that don't start its server's program.
+func runsOtherPrograms(store *target.Store) bool {
+	return slices.ContainsFunc([][]string{store.Ready.Command, store.Leader.Command, store.Setup, store.Join.Command}, func(command []string) bool {
+		return len(command) > 0 && len(store.Command) > 0 && command[0] != store.Command[0]
+	})
 }
 
 // Any reports whether the simulation needs the tracer at all.

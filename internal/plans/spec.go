@@ -17,10 +17,11 @@ import (
 // SpecOf is the cluster that a scenario asks for.
 func SpecOf(s *scenarios.Scenario) cluster.Spec {
 	spec := cluster.Spec{
-		Nodes: s.Target.Nodes, Binary: s.Target.Binary, Release: s.Target.Etcd, Upgrades: s.Target.Upgrades, Heartbeat: s.Target.Heartbeat, Election: s.Target.Election,
+		Nodes: s.Target.Nodes, Binary: s.Target.Binary, Release: s.Target.Etcd, Heartbeat: s.Target.Heartbeat, Election: s.Target.Election,
 		SnapshotCount: s.Target.SnapshotCount, TLS: s.Target.TLS, UnsafeNoFsync: s.Target.UnsafeNoFsync,
 		Assertions: s.Target.Assertions, Direct: s.Target.Direct, Net: s.Target.Net, FileSystem: s.Target.FileSystem,
 	}
+	spec.UpgradeFrom, spec.Upgrades = s.Target.UpgradeFrom, s.Target.Upgrades
 	spec.From, spec.Reveal = s.Target.From, s.Target.Reveal
 	if s.Load.Fill > 0 {
 		spec.Fill = cluster.Fill{Bytes: int64(s.Load.Fill), Versions: max(1, s.Load.FillVersions)}

@@ -12,6 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -215,6 +216,9 @@ func keysAreLocks(s *scenarios.Scenario) bool {
 func (c *Checked) findIneffective(req *Request, written *scenarios.Scenario) error {
 	s := c.Scenario
 	reasons, values, usual := Ineffective(s), s.Settings(), scenarios.Default().Settings()
+	if req.Search && traits.Of(s.Target.Name).Has(traits.Processes) { // a hunt draws its own upgrades
+		delete(reasons, "target.upgrade-from")
+	}
 	ownFile := req.ownFile() && withoutWorkloads(&s.Load) == "" && !s.IsFinding() // a hunt has drawn the fields of a finding
 	for _, f := range Flags {
 		switch why, change := reasons[f.Path], req.last(f.Path); {

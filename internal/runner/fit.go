@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -23,7 +24,13 @@ import (
 // fit adapts the rest of a scenario to what a request has changed. written is the scenario before that.
 func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *scenarios.Scenario) error {
 	s := c.Scenario
-	store, err := r.Store(s.Target.Name)
+	hasNewBuilds := !slices.Equal(written.Target.OtherBuilds(), s.Target.OtherBuilds())
+	if !req.Anywhere {
+		if err := r.pinBuilds(ctx, c); err != nil {
+			return err
+		}
+	}
+	store, err := r.storeOf(s.Target)
 	if err != nil {
 		return err
 	}
@@ -68,17 +75,28 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 		r.fitMix(ctx, c, store)
 	}
 	r.addLists(ctx, req, c, store)
+	pinned := s.Target.OtherBuilds()
 	if err := r.followData(req, c, written.Target); err != nil {
 		return err
 	}
-	if !slices.Equal(written.Target.Upgrades, s.Target.Upgrades) {
+	if hasNewBuilds || !slices.Equal(pinned, s.Target.OtherBuilds()) {
 		left := s.FitUpgrades()
 		if len(left) > 0 && !HasFaults(s) {
 			return failure.Usagef("none of the scenario's faults is possible: %s has no release to switch to", s.Target.Name)
 		}
 		c.noteSteps("there is no release to switch to", left)
 	}
+	if lacksUpgrade(s) && !req.Search {
+		s.AddUpgrades(!req.Has("load.duration"))
+	}
 	return nil
+}
+
+// lacksUpgrade reports whether a scenario names other builds without a fault that uses them, and can get one. A finding and a program stay
+// as they are, and rounds would repeat the step.
+func lacksUpgrade(s *scenarios.Scenario) bool {
+	isFixed := s.IsFinding() || len(s.Load.Program) > 0 || s.Faults.Repeat.Times > 1
+	return s.Target.HasOtherBuilds() && traits.Of(s.Target.Name).Has(traits.Processes) && !usesLever(s, nemesis.Releases) && !isFixed
 }
 
 // noteConns says so if the user wants clients to share connections, and the protocol doesn't allow that. store may be nil.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -13,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/internal/runner/builds"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
@@ -38,7 +38,7 @@ func (ready *Ready) identify(recorded *harness.Recorded) string {
 		return ""
 	}
 	for _, file := range files {
-		sum, _ := readOnce(&r.sums, file, func() (string, error) { return SumOf(file), nil })
+		sum, _ := readOnce(&r.sums, file, func() (string, error) { return builds.SumOf(file), nil })
 		parts = append(parts, sum)
 	}
 	if isEtcd { // a release is only known by its version
@@ -49,7 +49,7 @@ func (ready *Ready) identify(recorded *harness.Recorded) string {
 
 // inputs returns the texts and the files that decide what the job's store does, apart from the programs that a simulation has built.
 func (ready *Ready) inputs() (texts, files []string, err error) {
-	r, store := ready.runner, ready.store
+	r, store := ready.runner, ready.store.OwnBuild()
 	runsBinary := !r.Simulated || r.Traced(ready.Scenario).Server
 	if store == nil {
 		if path, err := exec.LookPath(ready.Scenario.Target.Binary); err == nil && runsBinary {
@@ -75,27 +75,10 @@ func (ready *Ready) inputs() (texts, files []string, err error) {
 		}
 	}
 	if !r.Simulated {
-		files = append(files, store.Built.Client)
+		files = append(files, ready.store.Built.Client)
 	}
 	named, err := r.NamedFiles(store, roots...)
 	return texts, append(files, named...), err
-}
-
-// SumOf identifies the contents of a regular file; "" = it can't be read.
-func SumOf(file string) string {
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
-		return ""
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return ""
-	}
-	defer f.Close()
-	sum := sha256.New()
-	if _, err := io.Copy(sum, f); err != nil {
-		return ""
-	}
-	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
 // NamedFiles returns the files at the paths that a target file names, and at some more. It leaves out the server's own program, and the

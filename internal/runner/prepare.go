@@ -27,8 +27,9 @@ type Ready struct {
 	Driver cluster.Driver   // the zero value in a simulation
 	Client *clients.Program // nil = the driver's own, or it is simulated
 
-	runner *Runner
-	store  *target.Store
+	runner  *Runner
+	store   *target.Store
+	servers scenarios.Target // the scenario's target, with its builds of etcd as cluster.Spec names them
 }
 
 // Prepare builds what a job needs in real time, and starts its client program once. A simulation does both when it runs.
@@ -53,6 +54,9 @@ func (r *Runner) Prepare(ctx context.Context, job campaign.Job) (*Ready, error) 
 	}
 	if err == nil {
 		err = r.provide(ctx, s, store)
+	}
+	if err == nil {
+		ready.servers, err = r.etcdServers(ctx, s.Target)
 	}
 	if err == nil {
 		ready.Client, err = r.clientOf(ctx, s, store)
@@ -122,13 +126,17 @@ func (r *Runner) Build(ctx context.Context, s *scenarios.Scenario) error {
 
 // Simulation describes a scenario to the Simulator.
 func (r *Runner) Simulation(s *scenarios.Scenario) (simulation.Config, error) {
-	store, err := r.Store(s.Target.Name)
-	return simulation.Config{Scenario: s, Target: store, Store: r.Root}, err
+	store, err := r.storeOf(s.Target)
+	if err != nil {
+		return simulation.Config{}, err
+	}
+	others, err := r.etcdBuilds(s.Target)
+	return simulation.Config{Scenario: s, Target: store, EtcdBuilds: others, Store: r.Root}, err
 }
 
 // Traced returns which programs of a scenario a simulation would trace.
 func (r *Runner) Traced(s *scenarios.Scenario) fit.Traced {
-	store, _ := r.Store(s.Target.Name) // a run reports a store that can't be found
+	store, _ := r.storeOf(s.Target) // a run reports a store that can't be found
 	return fit.TracedOf(s, store)
 }
 

@@ -31,12 +31,15 @@ func (r *Runner) admit(s *scenarios.Scenario, names scenarios.Names) (*target.St
 	if err := errors.Join(s.Validate(names), checkNames(s), checkClaims(s), checkServerFlags(&s.Target)); err != nil {
 		return nil, failure.Usage(err)
 	}
-	store, err := r.Store(s.Target.Name)
+	store, err := r.storeOf(s.Target)
 	if err != nil {
 		return nil, err
 	}
 	if store != nil {
 		return store, failure.Usage(r.checkStore(s, store))
+	}
+	if _, err := r.etcdBuilds(s.Target); err != nil {
+		return nil, err
 	}
 	return nil, failure.Usage(r.checkBuiltIn(s))
 }
@@ -57,9 +60,6 @@ func checkNames(s *scenarios.Scenario) (wrong error) {
 	}
 	if s.Target.Etcd != "" {
 		complain("target.etcd", checkRelease(s.Target.Etcd))
-	}
-	for _, release := range s.Target.Upgrades {
-		complain("target.upgrades", checkRelease(release))
 	}
 	return wrong
 }
@@ -166,6 +166,8 @@ func (r *Runner) checkMode(s *scenarios.Scenario, store *target.Store) error {
 	case store != nil && s.Target.Binary != "":
 		return failure.Usagef("target.binary: with a target file, it chooses the version that --simulate builds; "+
 			"in real time, %s says how members are started", s.Target.Name)
+	case store != nil && checkRealBuilds(store) != nil:
+		return checkRealBuilds(store)
 	case r.Generators == 1:
 		return nil
 	case !traits.Of(s.Target.Name).Has(traits.FullClient):

@@ -66,6 +66,9 @@ func (ready *Ready) record(ctx context.Context, cfg harness.Config) (*harness.Re
 
 func (ready *Ready) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 	spec.KeepData = ready.runner.Keep != harness.KeepNever
+	if t := ready.servers; t.HasOtherBuilds() {
+		spec.Binary, spec.UpgradeFrom, spec.Upgrades = t.Binary, t.UpgradeFrom, t.Upgrades
+	}
 	c, err := ready.Driver.Launch(ctx, spec)
 	if err != nil {
 		return nil, err
@@ -94,8 +97,9 @@ func (ready *Ready) judge(ctx context.Context, recorded *harness.Recorded, w Wat
 
 func (ready *Ready) simulate(ctx context.Context, w Watching) (*reports.Summary, error) {
 	r := ready.runner
+	others, _ := r.etcdBuilds(ready.Scenario.Target) // Admit has found them
 	cfg := simulation.Config{
-		Scenario: ready.Scenario, Target: ready.store, Store: r.Root, Schedule: ready.Schedule,
+		Scenario: ready.Scenario, Target: ready.store, EtcdBuilds: others, Store: r.Root, Schedule: ready.Schedule,
 		Progress: w.Progress, Began: w.Began, Halt: w.Halt,
 	}
 	exact, err := r.exactReplay(ctx, cfg)

@@ -35,13 +35,15 @@ type Runner struct {
 	Original    *Original            // nil = the runs don't replay a simulated one
 
 	// These may be nil.
-	Site  func() Site                                                       // says where members will run; by default, on this machine
-	Amend func(*target.Store)                                               // changes what a target file says
-	Place func(*scenarios.Scenario, cluster.Driver) (cluster.Driver, error) // decides where members run
+	Site        func() Site                                                       // says where members will run; by default, on this machine
+	Amend       func(*target.Store)                                               // changes what a target file says
+	AmendOthers func(*target.Store)                                               // does that for the target files of upgrades
+	Place       func(*scenarios.Scenario, cluster.Driver) (cluster.Driver, error) // decides where members run
 
-	stores, texts sync.Map // the target files and scenario files that were read, by name
-	sums          sync.Map // of the files of stores, by path
-	servers       sync.Map // the first brief run of each target file
+	stores, texts             sync.Map // the target files and scenario files that were read, by name
+	sums                      sync.Map // of the files of stores, by path
+	otherBuilds, sharedBuilds sync.Map // see findBuild
+	servers                   sync.Map // the first brief run of each target file
 
 	namesFaults atomic.Bool // the command has a list of random faults, so each run needs all of them
 }
@@ -138,6 +140,15 @@ func (r *Runner) Store(name string) (*target.Store, error) {
 	if !scenarios.IsTargetFile(name) {
 		return nil, nil
 	}
+	store, err := r.unamended(name)
+	if err == nil && r.Amend != nil {
+		r.Amend(store)
+	}
+	return store, err
+}
+
+// unamended returns a new copy of what a target file says.
+func (r *Runner) unamended(name string) (*target.Store, error) {
 	read, err := r.ReadStore(name)
 	if err != nil {
 		return nil, failure.Usage(err)
@@ -152,9 +163,6 @@ func (r *Runner) Store(name string) (*target.Store, error) {
 	}
 	if err := LoadCompose(&store); err != nil {
 		return nil, err
-	}
-	if r.Amend != nil {
-		r.Amend(&store)
 	}
 	return &store, nil
 }

@@ -61,6 +61,7 @@ func (r *Runner) firstBriefRun(ctx context.Context, t scenarios.Target) (briefRu
 func (r *Runner) runBriefly(ctx context.Context, t scenarios.Target) (run briefRun, err error) {
 	s := scenarios.Default()
 	s.Seed, s.Target = 1, t
+	s.Target.UpgradeFrom, s.Target.Upgrades = "", nil
 	s.Target.Net = t.Net && (r.Simulated || thisMachine(capability.OfFeature(capability.Namespaces)) == nil) // the real run may do without
 	s.Load.Rate, s.Load.Duration, s.Load.Warmup, s.Load.Clients = 20, 200*time.Millisecond, 0, units.Count{N: t.Nodes}
 	ready, err := r.Prepare(ctx, campaign.Job{Scenario: s})

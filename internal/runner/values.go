@@ -10,7 +10,6 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
-	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -72,10 +71,8 @@ func resolveAccepted(s *scenarios.Scenario) (err error) {
 
 func setUpgrades(s *scenarios.Scenario, text string) error {
 	s.Target.Upgrades = strings.Split(text, ",")
-	for _, release := range s.Target.Upgrades {
-		if _, err := releases.Parse(release); err != nil {
-			return err
-		}
+	if slices.Contains(s.Target.Upgrades, "") {
+		return fmt.Errorf("expected builds, separated by commas, got %q", text)
 	}
 	return nil
 }

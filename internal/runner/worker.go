@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/dialog"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
+	"github.com/whitewater-kv/whitewater/internal/runner/builds"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -34,9 +35,16 @@ type question struct {
 type order struct {
 	Number   int
 	Scenario []byte
-	Schedule *string       // in place of the scenario's faults
-	Store    *target.Store // nil = a built-in one
-	Built    struct{ Server, Client string }
+	Schedule *string // in place of the scenario's faults
+	// Stores has that of the target file, and then those of its other builds. It is empty for a built-in store.
+	Stores []installedStore
+}
+
+// installedStore is a build whose files are on a worker's machine.
+type installedStore struct {
+	Name  string // of its target file
+	Store *target.Store
+	Built struct{ Server, Client string }
 }
 
 // news is a worker's answer.
@@ -143,9 +151,12 @@ func (o *order) record(ctx context.Context, r *Runner) (*store.Run, error) {
 		job.Schedule = append(nemesis.Schedule{}, steps...)
 	}
 	r.Root, r.Keep = workerRuns, harness.KeepNever
-	if o.Store != nil {
-		o.Store.Built = o.Built
-		r.stores.Store(s.Target.Name, func() (*target.Store, error) { return o.Store, nil })
+	for i, installed := range o.Stores {
+		installed.Store.Built = installed.Built
+		r.stores.Store(installed.Name, func() (*target.Store, error) { return installed.Store, nil })
+		if i > 0 {
+			r.ShareBuild(&builds.Build{Target: scenarios.Target{Name: installed.Name}, Pinned: s.Target.OtherBuilds()[i-1]})
+		}
 	}
 	ready, err := r.Prepare(ctx, job)
 	if err != nil {

@@ -232,6 +232,7 @@ func (ready *Ready) orderFor(ctx context.Context, on machine.Machine) (o *order,
 		return there
 	}
 	s := *ready.Scenario
+	s.Target = ready.servers
 	o = &order{}
 	if ready.Schedule != nil {
 		o.Schedule = new(ready.Schedule.String())
@@ -240,19 +241,38 @@ func (ready *Ready) orderFor(ctx context.Context, on machine.Machine) (o *order,
 		s.Target.Binary, err = releases.Server(ctx, s.Target.Etcd, nil)
 	}
 	s.Target.Binary, s.Target.Etcd = install(s.Target.Binary), ""
-	if ready.store != nil {
-		o.Store = new(*ready.store)
-		o.Store.Simulate = target.Packages{} // the programs are built here
-		for _, path := range o.Store.Named() {
-			if _, absent := os.Stat(path); absent == nil {
-				install(path)
-			}
+	names := s.Target.OtherBuilds()
+	if store := ready.store; store != nil {
+		others, _ := ready.runner.otherBuildsOf(s.Target) // Admit has found them
+		o.Stores = []installedStore{installStore(store.OwnBuild(), s.Target.Name, install)}
+		o.Stores[0].Name = s.Target.Name
+		for i, b := range slices.DeleteFunc(slices.Clone(store.Builds), func(b target.Build) bool { return b.Own }) {
+			o.Stores = append(o.Stores, installStore(b.Store, others[i].Target.Name, install))
+			names[i] = others[i].Pinned
 		}
-		o.Store.Folder = filepath.Dir(install(s.Target.Name))
-		o.Built.Server, o.Built.Client = install(ready.store.Built.Server), install(ready.store.Built.Client)
 	}
+	for i, name := range names {
+		if ready.store == nil && filepath.IsAbs(name) {
+			names[i] = install(name)
+		}
+	}
+	s.Target.RenameOtherBuilds(names)
 	o.Scenario = s.YAML()
 	return o, err
+}
+
+// installStore copies the files and the programs of one build to a worker's machine.
+func installStore(store *target.Store, file string, install func(path string) string) installedStore {
+	there := installedStore{Name: install(file), Store: new(*store)}
+	there.Store.Simulate = target.Packages{} // the programs are built here
+	for _, path := range there.Store.Named() {
+		if _, absent := os.Stat(path); absent == nil {
+			install(path)
+		}
+	}
+	there.Store.Folder = filepath.Dir(there.Name)
+	there.Built.Server, there.Built.Client = install(store.Built.Server), install(store.Built.Client)
+	return there
 }
 
 // adopt stores a worker's run under the name that it had there, with the scenario that repeats it here.

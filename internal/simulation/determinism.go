@@ -80,7 +80,7 @@ func (s *Simulator) checkDeterminism(ctx context.Context, cfg Config) determinis
 	if result, known := checks.results[key]; known {
 		return result
 	}
-	result, err := s.cachedDeterminism(ctx, Config{Scenario: shortScenario(cfg), Target: cfg.Target, Store: cmp.Or(cfg.Store, ".")})
+	result, err := s.cachedDeterminism(ctx, Config{Scenario: shortScenario(cfg), Target: cfg.Target.OwnBuild(), Store: cmp.Or(cfg.Store, ".")})
 	if err != nil {
 		reason, _, _ := strings.Cut(err.Error(), "\n")
 		result.Inexact = "the determinism check couldn't run: " + reason
@@ -96,7 +96,7 @@ func (s *Simulator) checkDeterminism(ctx context.Context, cfg Config) determinis
 func shortScenario(cfg Config) *scenarios.Scenario {
 	s, from := scenarios.Default(), cfg.Scenario
 	s.Seed, s.Target = 1, from.Target
-	s.Target.Upgrades, s.Target.FileSystem = nil, ""
+	s.Target.UpgradeFrom, s.Target.Upgrades, s.Target.FileSystem = "", nil, ""
 	s.Load.Level, s.Load.Workloads, s.Load.Mix = from.Load.Level, []string{"register"}, map[string]int{"read": 1, "write": 1}
 	s.Load.Rate, s.Load.Duration, s.Load.Warmup, s.Load.Clients = 20, 3*time.Second, 0, units.Count{N: s.Target.Nodes}
 	s.Faults.Random = nil

@@ -22,7 +22,7 @@ func (s *Simulator) Files(ctx context.Context, cfg Config) (*change.Build, error
 	if fit.TracedOf(cfg.Scenario, cfg.Target).Server {
 		return nil, needsSource("a comparison of two builds")
 	}
-	sources, err := sourcesOf(cfg.Scenario, cfg.Target, nil)
+	sources, err := sourcesOf(cfg, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
@@ -71,9 +72,11 @@ func (p *prepared) translate(to *simulated.Disturbances, d scenarios.Disturbance
 	return nil
 }
 
-// guests returns the sorted names of the programs in which goroutines can pause, which are all but the harness and tracers.
+// guests returns the sorted names of the programs in which goroutines can pause, which are all but the harness, tracers, and other builds.
 func (p *prepared) guests() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.programs)), func(name string) bool { return name == harnessName || p.programs[name].tracer })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.programs)), func(name string) bool {
+		return name == harnessName || p.programs[name].tracer || strings.HasPrefix(name, otherBuildPrefix)
+	})
 }
 
 func (p *prepared) warn(format string, args ...any) {

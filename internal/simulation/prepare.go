@@ -1,12 +1,12 @@
 package simulation
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
@@ -33,6 +33,7 @@ type prepared struct {
 	version  string             // simulate.version
 	programs map[string]program // by their names in the simulation
 	here     string             // the folder of the target file; "" = there is none
+	folders  map[string]string  // those of other builds, by their links
 	orders   *counting.Orders   // nil = work isn't counted
 	tracing  *tracing           // nil = no program is traced
 
@@ -65,10 +66,10 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 		return nil, err
 	}
 	if cfg.Target != nil {
-		described := *cfg.Target
-		described.Simulate.Version = cmp.Or(s.version, described.Simulate.Version)
-		cfg.Target, p.here, p.version = &described, described.Folder, described.Simulate.Version
-		p.hasSecrets = described.Compose != nil || len(described.AllSecrets()) > 0
+		cfg.Target = withVersion(cfg.Target, s.version)
+		own := cfg.Target.OwnBuild()
+		p.here, p.folders, p.version = own.Folder, otherFolders(cfg.Target), own.Simulate.Version
+		p.hasSecrets = own.Compose != nil || len(cfg.Target.AllSecrets()) > 0
 	}
 	if err := fit.ProvideImages(ctx, cfg.Target, s.Building); err != nil {
 		return nil, err
@@ -77,7 +78,7 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if err != nil {
 		return nil, err
 	}
-	sources, err := sourcesOf(cfg.Scenario, cfg.Target, p.schedule)
+	sources, err := sourcesOf(cfg, p.schedule)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +101,9 @@ func (s *Simulator) prepare(ctx context.Context, cfg Config) (*prepared, error) 
 	if cfg.Halt != nil {
 		p.plan.HaltAt, p.plan.Trace = cfg.Halt.At.UnixNano(), true
 	}
-	job := inside.Job{Scenario: string(essence(cfg.Scenario).YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg)}
+	inner := essence(cfg.Scenario)
+	renameBuilds(&inner.Target, cfg)
+	job := inside.Job{Scenario: string(inner.YAML()), Schedule: p.schedule.String(), Store: simulatedStore(cfg)}
 	job.Counted = p.orders != nil && !p.orders.Probe
 	if job.Store != nil {
 		server := p.programs[inside.Server]
@@ -149,16 +152,29 @@ func simulatedStore(cfg Config) *target.Store {
 	if cfg.Target == nil {
 		return nil
 	}
-	s, traced := *cfg.Target, fit.TracedOf(cfg.Scenario, cfg.Target)
+	traced := fit.TracedOf(cfg.Scenario, cfg.Target)
+	if len(cfg.Target.Builds) == 0 {
+		return simulatedBuild(target.Build{Store: cfg.Target, Own: true}, 0, traced)
+	}
+	builds := slices.Clone(cfg.Target.Builds)
+	for i, b := range builds {
+		builds[i].Store = simulatedBuild(b, i, traced)
+	}
+	return target.Across(builds)
+}
+
+// simulatedBuild is simulatedStore for one build.
+func simulatedBuild(b target.Build, place int, traced fit.Traced) *target.Store {
+	s := *b.Store
 	if s.Described != nil {
 		s.Described = withReachableProto(*s.Described, s.Folder)
 	}
-	s.Doc, s.Source, s.Folder = "", nil, inside.Here
+	s.Doc, s.Source, s.Folder = "", nil, folderLink(b, place)
 	if !traced.Client {
 		s.Client = path.Base(s.Simulate.Client)
 	}
 	s.Simulate = target.Packages{}
-	redirectCommands(&s, traced)
+	redirectCommands(&s, serverName(b, place), fit.TracesServer(b.Store))
 	return &s
 }
 

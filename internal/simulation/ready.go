@@ -14,7 +14,7 @@ func (s *Simulator) Unbuilt(cfg Config) (titles []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// The run itself reports what is wrong with its scenario.
-	sources, _ := sourcesOf(cfg.Scenario, cfg.Target, harness.ExactSchedule(cfg.Scenario))
+	sources, _ := sourcesOf(cfg, harness.ExactSchedule(cfg.Scenario))
 	for _, from := range sources {
 		if _, built := s.built[from.source]; !built && !s.hasRelease(from.source) && from.as != harnessName {
 			titles = append(titles, from.title)

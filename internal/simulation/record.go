@@ -11,6 +11,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
@@ -118,6 +119,8 @@ func (was record) changes(is record) (reasons []string) {
 		case is.Programs[name].Sum == was.Programs[name].Sum:
 		case name == harnessName || is.Programs[name].tracer:
 			reasons = append(reasons, "the run was recorded by a different Whitewater build")
+		case strings.HasPrefix(name, otherBuildPrefix):
+			reasons = append(reasons, "another build than the target's own has changed")
 		default:
 			reasons = append(reasons, is.Programs[name].Title+" has changed")
 		}

@@ -47,10 +47,12 @@ type Simulator struct {
 type Config struct {
 	Scenario *scenarios.Scenario // its seed is set
 	Target   *target.Store       // of the scenario's target file; nil = it has none
-	Store    string              // the folder of all runs
-	Schedule nemesis.Schedule    // in place of the scenario's faults; nil = the scenario's
-	Progress terminal.Progress   // nil = not shown
-	Halt     *Halt               // nil = the run isn't halted; workers can't halt one
+	// EtcdBuilds has a target for each of the scenario's OtherBuilds, if those are of etcd. A target file's are in Target.
+	EtcdBuilds []scenarios.Target
+	Store      string            // the folder of all runs
+	Schedule   nemesis.Schedule  // in place of the scenario's faults; nil = the scenario's
+	Progress   terminal.Progress // nil = not shown
+	Halt       *Halt             // nil = the run isn't halted; workers can't halt one
 	// Began is called with the run's folder before anything is started in it.
 	Began func(*store.Run)
 

@@ -78,7 +78,7 @@ func TestEssence(t *testing.T) {
 func TestSources(t *testing.T) {
 	s := scenarios.Default()
 	s.Target.Etcd, s.Target.Upgrades = "3.4.25", []string{"3.5.1"}
-	all, err := sourcesOf(s, nil, nemesis.Schedule{{Fault: "restore"}})
+	all, err := sourcesOf(Config{Scenario: s, EtcdBuilds: []scenarios.Target{{Etcd: "3.5.1"}}}, nemesis.Schedule{{Fault: "restore"}})
 	var got []string
 	for _, from := range all {
 		got = append(got, from.as+": "+from.title)

@@ -56,7 +56,8 @@ type named struct {
 }
 
 // sourcesOf returns the programs that a run needs.
-func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Schedule) ([]named, error) {
+func sourcesOf(cfg Config, schedule nemesis.Schedule) ([]named, error) {
+	s, store := cfg.Scenario, cfg.Target
 	traced := fit.TracedOf(s, store)
 	if store != nil {
 		return sourcesOfStore(s, store, traced)
@@ -72,14 +73,11 @@ func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Sche
 	if traced.Server {
 		server, restorer, tool = tracerSource, tracerSource, restorerBeside(s.Target.Binary)
 	}
-	all := []named{{inside.Server, server}, {harnessName, etcdHarness}}
-	for _, upgrade := range s.Target.Upgrades {
-		v, err := releases.Parse(upgrade)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, named{etcdName + "-" + upgrade, ofRelease(v, releases.Etcd)})
+	others, err := otherEtcds(cfg)
+	if err != nil {
+		return nil, err
 	}
+	all := append([]named{{inside.Server, server}, {harnessName, etcdHarness}}, others...)
 	if schedule.Needs(nemesis.Snapshots) {
 		all = append(all, named{string(tool), restorer})
 	}
@@ -87,11 +85,15 @@ func sourcesOf(s *scenarios.Scenario, store *target.Store, schedule nemesis.Sche
 }
 
 func sourcesOfStore(s *scenarios.Scenario, store *target.Store, traced fit.Traced) ([]named, error) {
-	server, err := serverOf(store, s.Target.Binary)
+	others, err := otherServers(store)
+	if err != nil {
+		return nil, err
+	}
+	server, err := serverOf(store.OwnBuild(), s.Target.Binary)
 	if traced.Server {
 		server = tracerSource
 	}
-	all, harness := []named{{inside.Server, server}}, storeHarness
+	all, harness := append([]named{{inside.Server, server}}, others...), storeHarness
 	switch {
 	case store.API != "":
 		harness = etcdHarness

@@ -85,5 +85,8 @@ func (p *prepared) setUp(stage string) error {
 	if p.here != "" {
 		errs = append(errs, os.Symlink(p.here, stage+inside.Here), os.Symlink("/", stage+hostLink))
 	}
+	for link, folder := range p.folders {
+		errs = append(errs, os.Symlink(folder, stage+link))
+	}
 	return errors.Join(errs...)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -99,11 +100,15 @@ func (s *Simulator) planTracing(cfg Config) (*tracing, error) {
 	}
 	t := &tracing{config: newTracerConfig(commands), memory: int64(cfg.Scenario.Target.Nodes) * tracedBytes}
 	mentioned, directory := fmt.Sprintln(commands, t.config.Env), ""
-	if store := cfg.Target; store != nil {
-		directory = store.Folder
-		mentioned += strings.Join(append(store.Named(), directory, string(store.Source), store.Command[0]), "\n")
+	if cfg.Target != nil {
+		directory = cfg.Target.OwnBuild().Folder
+		for _, store := range cfg.Target.EachBuild() {
+			mentioned += strings.Join(append(store.Named(), store.Folder, string(store.Source), store.Command[0]), "\n") + "\n"
+		}
 	}
 	t.config.SharedTemp, t.host = tempEntriesIn(mentioned), tracer.ThisHost(directory, &t.config)
+	t.host.OtherDirectories = otherFolders(cfg.Target)
+	t.config.Links = slices.Sorted(maps.Keys(t.host.OtherDirectories))
 	return t, nil
 }
 
@@ -130,7 +135,7 @@ func tracedCommands(cfg Config, traced fit.Traced) (map[string][]string, error) 
 		commands[inside.Server] = []string{bridge}
 	}
 	if traced.Client {
-		command, err := (&target.Store{Client: cfg.Target.Client, Folder: inside.Here}).ClientCommand()
+		command, err := (&target.Store{Client: cfg.Target.Client, Folder: clientFolder(cfg.Target)}).ClientCommand()
 		if err != nil {
 			return nil, err
 		}
@@ -175,11 +180,11 @@ func tempEntriesIn(text string) (shared []string) {
 	return shared
 }
 
-// redirectCommands has a store start the programs of the simulation.
-func redirectCommands(s *target.Store, traced fit.Traced) {
+// redirectCommands has a store start the programs of the simulation. name is that of its server among them.
+func redirectCommands(s *target.Store, name string, isTraced bool) {
 	program := s.Command[0]
-	server := []string{path.Join(inside.Programs, inside.Server)}
-	if traced.Server {
+	server := []string{path.Join(inside.Programs, name)}
+	if isTraced {
 		server = append(server, program)
 	}
 	for _, command := range []*[]string{&s.Ready.Command, &s.Leader.Command, &s.Setup, &s.Join.Command} {
@@ -196,7 +201,7 @@ func redirectCommands(s *target.Store, traced fit.Traced) {
 	}
 	s.Command = slices.Concat(server, s.Command[1:])
 	for _, args := range []*[]string{&s.FirstArgs, &s.JoinArgs, &s.RestartArgs} {
-		if *args != nil && traced.Server {
+		if *args != nil && isTraced {
 			*args = slices.Concat([]string{program}, *args)
 		}
 	}

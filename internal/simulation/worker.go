@@ -25,6 +25,7 @@ type order struct {
 	Seed     uint64
 	Programs map[string]string
 	Here     string
+	Folders  map[string]string // of other builds, by their links
 
 	MemoryPerOperation int64
 	Place              int // of the worker among those of its machine
@@ -73,6 +74,7 @@ func (o *order) carryOut(d *delivery) error {
 	const runs = "runs" // in the worker's own folder
 	defer os.RemoveAll(runs)
 	p := &prepared{meta: history.Meta{Seed: o.Seed}, job: o.Job, plan: o.Plan, programs: map[string]program{}, here: o.Here, memoryPerOperation: o.MemoryPerOperation}
+	p.folders = o.Folders
 	for name, path := range o.Programs {
 		p.programs[name] = program{path: path}
 	}

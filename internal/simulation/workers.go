@@ -122,6 +122,12 @@ func (w *worker) carryOut(ctx context.Context, p *prepared) (d delivery, err err
 			return d, err
 		}
 	}
+	o.Folders = map[string]string{}
+	for link, folder := range p.folders {
+		if o.Folders[link], err = w.on.Install(ctx, folder); err != nil {
+			return d, err
+		}
+	}
 	return w.ask(ctx, o)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/source/gomod"
@@ -32,6 +33,16 @@ func pathsOf(s *scenarios.Scenario) (paths []*string) {
 	}
 	if s.Target.Binary != "" {
 		paths = append(paths, &s.Target.Binary)
+	}
+	s.Target.Upgrades = slices.Clone(s.Target.Upgrades) // the caller may change the paths of a copy
+	builds := []*string{&s.Target.UpgradeFrom}
+	for i := range s.Target.Upgrades {
+		builds = append(builds, &s.Target.Upgrades[i])
+	}
+	for _, name := range builds {
+		if filepath.IsAbs(*name) || strings.HasPrefix(*name, "./") || scenarios.IsTargetFile(*name) {
+			paths = append(paths, name)
+		}
 	}
 	return paths
 }
@@ -66,7 +77,7 @@ func Locate(s *scenarios.Scenario, file string) {
 			continue
 		}
 		start, found := searchUpward(filepath.Dir(file), filepath.FromSlash(*path))
-		if path == &s.Target.Binary { // every directory has ".", so only the top of the repository will do
+		if path == &s.Target.Binary || strings.HasPrefix(*path, "./") && !scenarios.IsTargetFile(*path) { // every directory has ".", so only the top of the repository will do
 			start, found = searchUpward(filepath.Dir(file), ".git")
 		}
 		if !found {
@@ -85,7 +96,9 @@ func CheckCheckout(written *scenarios.Scenario, file string) error {
 	if !inRepository {
 		return nil
 	}
-	for _, path := range pathsOf(written) {
+	tested := scenarios.Scenario{Target: written.Target}
+	tested.Target.UpgradeFrom, tested.Target.Upgrades = "", nil // those are meant to be other checkouts
+	for _, path := range pathsOf(&tested) {
 		other, found := searchUpward(*path, ".git")
 		if !filepath.IsAbs(*path) || !found {
 			continue

@@ -17,7 +17,7 @@ const (
 	JobFile  = "/job.json"
 	PlanFile = "/plan"     // has a simulated.Plan
 	runs     = "/runs"     // the store, which gets one run
-	Programs = "/programs" // has Server, Client, the programs of upgrades as "etcd-3.6.8", and tools such as "etcdutl"
+	Programs = "/programs" // has Server, Client, the servers of upgrades as "build-1" or "etcd-3.6.8", and tools such as "etcdutl"
 	Here     = "/here"     // the folder of the target file
 	Temp     = "/tmp"
 	// Samples begins with counting.Orders. Servers that count their work append to it.

@@ -73,6 +73,9 @@ func (p *Process) fork(c machine.Command, dir string) (err error) {
 		return err
 	}
 	defer log.Close()
+	if err := procs.AppendToLog(p.logPath, c.Preface); err != nil {
+		return err
+	}
 	info, err := log.Stat()
 	if err != nil {
 		return err

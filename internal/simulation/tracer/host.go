@@ -24,6 +24,8 @@ type Host struct {
 	// Directory is that of the target file; "" = there is none.
 	Directory string   `json:"directory,omitempty"`
 	Env       []string `json:"env"`
+	// OtherDirectories are those of other builds, by Config.Links.
+	OtherDirectories map[string]string `json:"other_directories,omitempty"`
 	// Files has a checksum for each of Report.Inputs.
 	Files map[string]string `json:"files,omitempty"`
 }
@@ -61,6 +63,11 @@ func (h Host) WithFiles(inputs []string) Host {
 func (h Host) pathOf(input string) string {
 	if strings.HasPrefix(input+"/", HereLink+"/") {
 		return h.Directory + strings.TrimPrefix(input, HereLink)
+	}
+	for link, directory := range h.OtherDirectories {
+		if strings.HasPrefix(input+"/", link+"/") {
+			return directory + strings.TrimPrefix(input, link)
+		}
 	}
 	return input
 }

@@ -29,6 +29,8 @@ type Config struct {
 	Env []string `json:"env"`
 	// SharedTemp lists the entries of the host's temporary directories that programs can see. Apart from those, each host has its own.
 	SharedTemp []string `json:"shared_temp,omitempty"`
+	// Links are those beside HereLink that lead to the directories of other builds.
+	Links []string `json:"links,omitempty"`
 	// LogCalls has each tracer write a line for every system call that it traps.
 	LogCalls bool `json:"log_calls,omitempty"`
 	// SpinLimit is the CPU time after which a thread without a system call counts as spinning.

@@ -57,6 +57,12 @@ func copyOf(ctx context.Context, dir, commit string, needs Needs) (b Base, err e
 	return b, err
 }
 
+// IsCopyOf reports whether a directory is in a copy of the commit with a full hash.
+func IsCopyOf(dir, commit string) bool {
+	copies, err := cache.Dir("revisions")
+	return err == nil && dir != "" && strings.HasPrefix(Below(copies, dir), fmt.Sprintf("%.12s-", commit))
+}
+
 // export writes the files of a commit by way of an index of its own. Unlike git archive, it leaves none out.
 func export(ctx context.Context, top, commit, to, index string) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {

@@ -49,7 +49,7 @@ var release = regexp.MustCompile(`^(v?\d+\.\d+\.\d+[\w.+-]*|\w[\w~-]*\.[\w.~/-]+
 // which the checkout has left it, because what it has got since then isn't a part of the change.
 func Resolve(ctx context.Context, name, dir string, needs Needs) (Base, error) {
 	var why error
-	if dir != "" && !filepath.IsAbs(name) && !strings.HasPrefix(name, ".") {
+	if mayBeRevision(name, dir) {
 		var commit string
 		if commit, why = commitOf(ctx, dir, name); why == nil {
 			return copyOf(ctx, dir, commit, needs)
@@ -136,4 +136,17 @@ func withoutRepository(env []string) []string {
 		name, _, _ := strings.Cut(variable, "=")
 		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_PREFIX"}, name)
 	})
+}
+
+// Tip returns the commit that a revision names, which for a branch is its newest one, or "" if the name is no revision.
+func Tip(ctx context.Context, name, dir string) string {
+	if !mayBeRevision(name, dir) {
+		return ""
+	}
+	commit, _ := commitOf(ctx, dir, name+"^0") // Resolve explains an unknown name
+	return commit
+}
+
+func mayBeRevision(name, dir string) bool {
+	return dir != "" && !filepath.IsAbs(name) && !strings.HasPrefix(name, ".")
 }

@@ -51,10 +51,11 @@ type Member struct {
 	meter    meter
 	date     dateChanges
 
-	mu     sync.Mutex
-	proc   machine.Process
-	starts int
-	noted  chan struct{} // closed when the end of proc is recorded
+	mu                  sync.Mutex
+	proc                machine.Process
+	starts              int
+	build, startedBuild Build         // of the next process, and of the newest one
+	noted               chan struct{} // closed when the end of proc is recorded
 
 	notes   sync.Mutex
 	unasked []levers.Exit
@@ -110,11 +111,11 @@ func (m *Member) Start() error {
 	if m.Disk != nil {
 		start = m.Disk.Start
 	}
-	proc, err := start(m.inNetwork(m.withPorts(m.Command)))
+	proc, err := start(m.inNetwork(m.withPorts(m.withBuildLine(m.Command))))
 	if err = budget.Process.Observe(err); err != nil {
 		return Environment("launch "+m.Name, err)
 	}
-	m.proc = proc
+	m.proc, m.startedBuild = proc, m.build
 	m.starts++
 	m.notes.Lock()
 	m.served = time.Time{}

@@ -63,6 +63,10 @@ func (m *Member) ReadLog(r Reading, e *history.Evidence) {
 			crashes.cutOff()
 			continue
 		}
+		if strings.HasPrefix(line, buildLine) { // the name of a build may look like a crash
+			crashes.finish()
+			continue
+		}
 		stamp, dated := timestamp(line)
 		if dated {
 			at = dates.correct(stamp, stamp.Sub(r.Epoch)-r.Skew)

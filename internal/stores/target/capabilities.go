@@ -38,7 +38,6 @@ func (s *Store) lacks(r capability.Requirement) *capability.Lack {
 	}
 	all := []capability.Declaration{
 		without("only etcd's Raft messages can be decoded", capability.Messages),
-		without("a target file has no other release to switch to", capability.Releases),
 		without("it needs an etcd that Whitewater starts", capability.AnyCall, capability.Users),
 	}
 	if s.API == "" {
@@ -60,6 +59,7 @@ func (s *Store) lacks(r capability.Requirement) *capability.Lack {
 // withholds returns why the store isn't made for a fault, or nil.
 func (s *Store) withholds(fault string) *capability.Lack {
 	switch {
+	case slices.Contains(s.Promises, history.RollingUpgrades) && changesBuilds(fault):
 	case len(s.Faults) > 0 && !slices.Contains(s.Faults, fault):
 		return &capability.Lack{Reason: fmt.Sprintf("%s allows only the faults %s", s.Name, strings.Join(s.Faults, ", "))}
 	case len(s.Faults) == 0 && s.Described.Is(described.Maelstrom) && losesMemory(fault):
@@ -67,6 +67,12 @@ func (s *Store) withholds(fault string) *capability.Lack {
 		return &capability.Lack{Reason: reason, OnRequest: true}
 	}
 	return nil
+}
+
+// changesBuilds reports whether a fault upgrades or downgrades members.
+func changesBuilds(fault string) bool {
+	f, err := nemesis.Find(fault)
+	return err == nil && f.Needs(nemesis.Releases)
 }
 
 // losesMemory reports whether a fault may leave a member with nothing but its files.

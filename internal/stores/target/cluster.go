@@ -44,6 +44,9 @@ func (r *system) cluster() *cluster.Cluster {
 	}
 	r.group.AddLevers(c)
 	c.Process = processes{c.Process, r}
+	if len(r.Builds) > 0 {
+		c.Releases = upgrades{r}
+	}
 	if r.Described.Is(described.Maelstrom) {
 		loseInPartitions(c)
 	}
@@ -111,9 +114,9 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 	for _, p := range r.addresses.all {
 		m, e := r.group.Processes[p.id], history.Evidence{Node: p.id}
 		m.Record(r.epoch, &e)
-		if s := r.service(p.id); s != nil {
+		if s := r.probes[p.id].build().service(p.id); s != nil {
 			explainExits(s, &e)
-			r.probes[p.id].placement.Record(&e)
+			r.probes[p.id].build().placement.Record(&e)
 			e.Outside, e.Question = r.redactor.Redact(e.Outside), r.redactor.Redact(e.Question) // they name files
 		} else if r.spec.Disks && r.group.FilesInPlace() {
 			e.Outside = r.elsewhere(m)
@@ -146,7 +149,7 @@ func (r *system) collect(ctx context.Context) (all []history.Evidence, err error
 
 // elsewhere says what shows that a member's files aren't on the disk that faults can break, or returns "".
 func (r *system) elsewhere(m *members.Member) string {
-	if stray := r.stray(m.Dir); stray != "" || r.wroteData(m.Dir) {
+	if stray := r.probes[m.ID()].build().stray(m.Dir); stray != "" || r.wroteData(m.Dir) {
 		return stray
 	}
 	return "{data} is empty"

@@ -39,12 +39,12 @@ const (
 )
 
 // service returns the Compose service of a member, or nil if the store has a command.
-func (r *system) service(id history.NodeID) *compose.Service {
-	if r.Compose == nil {
+func (s *Store) service(id history.NodeID) *compose.Service {
+	if s.Compose == nil {
 		return nil
 	}
 	number, _ := strconv.Atoi(strings.TrimPrefix(string(id), "n")) // launch has named the members
-	return r.Compose.Members[number-1]
+	return s.Compose.Members[number-1]
 }
 
 // reservePrivate returns the ports of a service, and records all names by which a redirect or a status may mean it.
@@ -76,27 +76,18 @@ func (r *system) addAlias(name string, id history.NodeID) {
 }
 
 // launcher returns the words that start a container. A simulation has already replaced container.Program with its tracer.
-func (r *system) launcher(s *compose.Service) ([]string, error) {
-	if r.Command[0] == container.Program {
-		return container.Launcher(s.Container.User)
+func (s *Store) launcher(service *compose.Service) ([]string, error) {
+	if s.Command[0] == container.Program {
+		return container.Launcher(service.Container.User)
 	}
-	return r.Command[:slices.Index(r.Command, memberVariable)], nil
-}
-
-// useLauncher makes a member run a container.
-func (r *system) useLauncher(m *members.Member) error {
-	launcher, err := r.launcher(r.service(m.ID()))
-	if err != nil {
-		return err
-	}
-	m.Path = launcher[0]
-	return nil
+	return s.Command[:slices.Index(s.Command, memberVariable)], nil
 }
 
 // configureContainer is configure for a service. Arguments of the target file, such as join-args, replace the service's command.
-func (r *system) configureContainer(ctx context.Context, p *prober, args arguments, texts *filler) (arguments, error) {
-	m, s := p.member, r.service(p.member.ID())
-	launcher, _ := r.launcher(s) // useLauncher has succeeded
+func (r *system) configureContainer(ctx context.Context, p *prober, args arguments, texts *filler, data dataState) (arguments, error) {
+	m, b := p.member, p.build()
+	s := b.service(m.ID())
+	launcher, _ := b.launcher(s) // programOf has succeeded
 	for _, words := range []*[]string{&args.first, &args.join, &args.restart} {
 		if *words != nil {
 			isOurs := func(word string) bool { return slices.Contains(compose.Command(), word) }
@@ -108,9 +99,9 @@ func (r *system) configureContainer(ctx context.Context, p *prober, args argumen
 	for _, port := range layout {
 		spec.Ports = append(spec.Ports, port.Fixed)
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.Env)) {
+	for _, name := range slices.Sorted(maps.Keys(b.Env)) {
 		spec.Env = slices.DeleteFunc(slices.Clone(spec.Env), func(variable string) bool { return strings.HasPrefix(variable, name+"=") })
-		spec.Env = append(spec.Env, name+"="+secrets.Values(r.Secrets).Fill(texts.full(r.Env[name])))
+		spec.Env = append(spec.Env, name+"="+secrets.Values(b.Secrets).Fill(texts.full(b.Env[name])))
 	}
 	if texts.wrong != nil {
 		return args, fmt.Errorf("prepare %s: %w", m.Name, texts.wrong)
@@ -122,11 +113,11 @@ func (r *system) configureContainer(ctx context.Context, p *prober, args argumen
 	}
 	m.SetEnv(containers)
 	p.restartArgs = args.restart
-	description := fmt.Sprintf("# %s is the service %s of %s, with the image %s\n", m.Name, s.Name, r.Compose.File(), s.ImageID)
+	description := fmt.Sprintf("# %s is the service %s of %s, with the image %s\n", m.Name, s.Name, b.Compose.File(), s.ImageID)
 	if err := m.WriteFile(ctx, "args", description); err != nil {
 		return args, err
 	}
-	if r.resumed && hasData(m.Dir) {
+	if data == keepingData || r.resumed && hasData(m.Dir) {
 		return args, nil
 	}
 	return args, r.createVolumes(m, s.Volumes)
@@ -137,8 +128,9 @@ func (r *system) startProcess(m *members.Member) error {
 	if state := m.State(); r.Compose == nil || state == "running" || state == "paused" {
 		return m.Start()
 	}
-	name := r.service(m.ID()).Container.Name
-	r.probes[m.ID()].placement.NoteEnd()
+	b := r.probes[m.ID()].build()
+	name := b.service(m.ID()).Container.Name
+	b.placement.NoteEnd()
 	container.ForgetStart(m.Dir, name)
 	if err := m.Start(); err != nil {
 		return err
@@ -177,7 +169,7 @@ func (r *system) awaitDependencies(ctx context.Context, s *compose.Service) erro
 func (r *system) runJobs(ctx context.Context) error {
 	for ; r.Compose != nil && r.jobsDone < len(r.Compose.Jobs); r.jobsDone++ {
 		job, first := r.Compose.Jobs[r.jobsDone], r.probes[r.addresses.all[0].id].member
-		launcher, _ := r.launcher(job) // useLauncher has succeeded
+		launcher, _ := r.launcher(job) // programOf has succeeded
 		limited, cancel := context.WithTimeout(ctx, jobTimeout)
 		_, err := first.Run(limited, launcher[0], slices.Concat(launcher[1:], []string{jobVariable + strconv.Itoa(r.jobsDone)})...)
 		cancel()

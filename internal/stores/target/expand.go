@@ -90,6 +90,13 @@ func (a *addresses) ledBy(leader history.NodeID) *addresses {
 	return &led
 }
 
+// ofBuild returns the addresses as another build, with its settings, refers to them.
+func (a *addresses) ofBuild(store *Store, settings map[string]string) *addresses {
+	other := *a
+	other.store, other.settings = store, settings
+	return &other
+}
+
 func (a *addresses) placeOf(id history.NodeID) *place {
 	return &a.all[slices.IndexFunc(a.all, func(p place) bool { return p.id == id })]
 }

@@ -17,11 +17,25 @@ import (
 const inData = "{data}/"
 
 // writeFiles writes a member's files. If the member resumes after a power cut, its data directory stays as the cut has left it.
-func (r *system) writeFiles(ctx context.Context, m *members.Member, files map[string]string) error {
-	resumes := r.resumed && hasData(m.Dir)
+// If it only changes its build, so do the files that both builds give it with the same text, because it may have edited them.
+func (r *system) writeFiles(ctx context.Context, p *prober, files map[string]string, data dataState) error {
+	m, given := p.member, maps.Clone(files)
+	delete(given, "args")
+	resumes := data == keepingData || r.resumed && hasData(m.Dir)
+	var before map[string]string
+	if last := p.files.Swap(&given); last != nil && data == keepingData {
+		before = *last
+	}
+	for name := range before {
+		if _, stays := files[name]; !stays && !strings.HasPrefix(name, inData) {
+			_ = os.Remove(filepath.Join(m.Dir, name)) // the member may have removed it
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		var err error
+		old, had := before[name]
 		switch base, isData := strings.CutPrefix(name, inData); {
+		case had && old == files[name]:
 		case !isData:
 			err = m.WriteFile(ctx, name, files[name])
 		case !resumes:

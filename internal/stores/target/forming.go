@@ -69,7 +69,7 @@ func (r *system) reset(ctx context.Context) error {
 	}
 	for _, place := range r.addresses.all {
 		p := r.probes[place.id]
-		args, err := r.configure(ctx, p, &r.addresses)
+		args, err := r.configure(ctx, p, &r.addresses, withoutData)
 		if err != nil {
 			return err
 		}

@@ -14,11 +14,11 @@ const pathEnds = " \t\r\n\"'`,:;=()[]{}<>|&*?$"
 
 // install makes the files that a text names below {here} available on a machine, and returns the text with their paths there. In the
 // text, {here} has been replaced by the mark.
-func (r *system) install(ctx context.Context, on machine.Machine, text string) (string, error) {
+func (r *system) install(ctx context.Context, on machine.Machine, folder, text string) (string, error) {
 	parts := strings.Split(text, r.addresses.here)
 	for i, after := range parts[1:] {
-		n := pathLength(r.Folder, after)
-		there, err := on.Install(ctx, r.Folder+after[:n])
+		n := pathLength(folder, after)
+		there, err := on.Install(ctx, folder+after[:n])
 		if err != nil {
 			hint := "each {here}/PATH in the target file must be a file or a directory that can be copied"
 			return "", &cluster.EnvironmentError{Doing: "install " + r.Name, Err: err, Hint: hint}

@@ -118,12 +118,12 @@ func (r *system) askToJoin(ctx context.Context, id, leader history.NodeID) error
 	if r.call(described.Join) != nil {
 		return r.sendAbout(ctx, described.Join, id, leader)
 	}
-	if r.Join.Command == nil {
+	p := r.probes[id]
+	texts := r.fillerFor(ctx, p.member, p.build(), r.addresses.ledBy(leader))
+	if p.build().Join.Command == nil {
 		return nil
 	}
-	p := r.probes[id]
-	texts := r.fillerFor(ctx, p.member, r.addresses.ledBy(leader))
-	command := Probe{Command: r.Join.Command}.with(texts.full)
+	command := Probe{Command: p.build().Join.Command}.with(texts.full)
 	if texts.wrong != nil {
 		return texts.wrong
 	}

@@ -97,8 +97,8 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	}
 	spec.Nodes = cmp.Or(spec.Nodes, max(s.Nodes, 1))
 	spec.KeepData = spec.KeepData || spec.Written != nil // powerCuts compares it with the record
-	if err := secrets.Values(s.Secrets).Check(); err != nil {
-		return nil, members.Environment("launch "+s.Name, err)
+	if err := s.checkBuilds(); err != nil {
+		return nil, err
 	}
 	settings, err := s.settingsOf(spec)
 	if err != nil {
@@ -243,7 +243,7 @@ func (r *system) await(ctx context.Context, missing func(context.Context) error)
 
 // hintAfterExit says what to do about a member that has exited during the launch, given its last lines.
 func (r *system) hintAfterExit(id history.NodeID, tail []string) string {
-	switch s := r.service(id); {
+	switch s := r.probes[id].build().service(id); {
 	case s != nil:
 		return s.Hint()
 	case !strings.Contains(strings.ToLower(strings.Join(tail, "\n")), "address already in use"):

@@ -49,8 +49,8 @@ func (r *system) survey(ctx context.Context) survey {
 
 // claimsLead reports whether a member says that it leads.
 func (r *system) claimsLead(ctx context.Context, p *prober, said cluster.Reply) bool {
-	if !p.leader.zero() {
-		return p.ask(ctx, p.leader) == nil
+	if leader := p.build().leader; !leader.zero() {
+		return p.ask(ctx, leader) == nil
 	}
 	return said.Leader == p.member.ID()
 }

@@ -31,15 +31,26 @@ func (a *arguments) prepend(word string) {
 	}
 }
 
+// withData returns the arguments of a member that is started again with its data.
+func (a *arguments) withData(hasRejoined bool) []string {
+	switch {
+	case a.restart != nil:
+		return a.restart
+	case hasRejoined:
+		return a.join
+	}
+	return a.first
+}
+
 // argumentsOf returns the arguments of a member, whose placeholders full replaces.
-func (r *system) argumentsOf(firstMember bool, full func(string) string) arguments {
+func (r *system) argumentsOf(b *Store, firstMember bool, full func(string) string) arguments {
 	or := func(words, otherwise []string) []string {
 		if words == nil {
 			return otherwise
 		}
 		expanded := []string{}
 		for _, word := range words {
-			if word == "{peers}" && r.Peers.Join == " " {
+			if word == "{peers}" && b.Peers.Join == " " {
 				expanded = append(expanded, strings.Fields(full(word))...)
 			} else {
 				expanded = append(expanded, full(word))
@@ -47,13 +58,13 @@ func (r *system) argumentsOf(firstMember bool, full func(string) string) argumen
 		}
 		return expanded
 	}
-	usual := or(r.Command[1:], nil)
-	a := arguments{first: usual, join: or(r.JoinArgs, usual), restart: or(r.RestartArgs, nil)}
+	usual := or(b.Command[1:], nil)
+	a := arguments{first: usual, join: or(b.JoinArgs, usual), restart: or(b.RestartArgs, nil)}
 	switch {
 	case r.resumed && a.restart != nil:
 		a.first = a.restart
 	case firstMember:
-		a.first = or(r.FirstArgs, usual)
+		a.first = or(b.FirstArgs, usual)
 	}
 	return a
 }

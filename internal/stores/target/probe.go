@@ -9,12 +9,12 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/stores/compose"
 	"github.com/whitewater-kv/whitewater/internal/stores/members"
 )
 
@@ -25,12 +25,16 @@ const (
 
 // prober asks one member.
 type prober struct {
-	member        *members.Member
-	address       string // on which it listens for clients
-	ready, leader Probe
-	assertions    *assertionLog
-	placement     *compose.Placement // nil = it isn't a service of a Compose file
-	leads         atomic.Bool        // the last answer to leader
+	member     *members.Member
+	address    string // on which it listens for clients
+	assertions *assertionLog
+	leads      atomic.Bool // the last answer to leader
+
+	builds        []*equipment // in the order of upgrades
+	equipped      atomic.Pointer[equipment]
+	configuredFor *addresses                        // with which its placeholders were last replaced
+	files         atomic.Pointer[map[string]string] // that its build has given it
+	programs      sync.Map                          // what it was seen to execute, by the place of the build
 
 	asker    cluster.Asker // its process of the client program; nil = there is none
 	supports []string      // the requests of that
@@ -54,6 +58,9 @@ type prober struct {
 	maintenance atomic.Pointer[string]     // what its last maintenance request did
 }
 
+// build returns the build that the member has now.
+func (p *prober) build() *equipment { return p.equipped.Load() }
+
 // with replaces the placeholders of a probe.
 func (p Probe) with(full func(string) string) Probe {
 	expanded := Probe{HTTP: full(p.HTTP), Contains: p.Contains}
@@ -68,8 +75,8 @@ func (p *prober) isReady(ctx context.Context) error {
 	if why := p.unprepared.Load(); why != nil {
 		return *why
 	}
-	if !p.ready.zero() {
-		return p.ask(ctx, p.ready)
+	if ready := p.build().ready; !ready.zero() {
+		return p.ask(ctx, ready)
 	}
 	if slices.Contains(p.supports, cluster.AskReady) {
 		_, err := p.request(ctx, probeTimeout, cluster.Question{F: cluster.AskReady})

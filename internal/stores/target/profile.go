@@ -29,7 +29,10 @@ func (s *Store) Profile(string) profile.Profile {
 
 // CheckSettings returns an error if one of the names isn't a setting of the store. Any value is allowed.
 func (s *Store) CheckSettings(values map[string]string) error {
-	known := s.draw(0)
+	known := map[string]string{}
+	for _, b := range s.EachBuild() {
+		maps.Copy(known, b.draw(0))
+	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if _, has := known[name]; has {
 			continue

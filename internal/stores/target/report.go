@@ -14,7 +14,8 @@ import (
 
 // describedStatus asks a member with the file's request, and returns what a client program would.
 func (r *system) describedStatus(ctx context.Context, id history.NodeID) (said cluster.Reply, err error) {
-	p, report := r.probes[id], &r.requests().Report
+	p, requests := r.probes[id], r.describerOf(id, described.Status).requests()
+	report := &requests.Report
 	life := p.rejoins.Load()
 	answer, err := r.send(ctx, described.Status, id, id, "")
 	if err != nil {
@@ -24,7 +25,7 @@ func (r *system) describedStatus(ctx context.Context, id history.NodeID) (said c
 	if !report.NamesID() || !isNone(fields.Text(report.ID)) { // a member that is starting may not know its ID yet
 		p.said.Store(&ownWords{fields, life})
 	}
-	read := statusReader{r.requests(), fields, &said}
+	read := statusReader{requests, fields, &said}
 	said.Term, said.Applied = read.number("term", report.Term), read.number("applied", report.Applied)
 	said.Revision, said.Hash = int64(read.number("rev", report.Revision)), read.text("hash", report.Hash)
 	said.SaysLeader = report.Leader != "" || report.Leads != nil
@@ -78,9 +79,9 @@ func isNone(text string) bool { return text == "" || text == "0" || text == "-1"
 
 // memberCalled returns the member that a status means by an ID, a name, an address, or a number, or "".
 func (r *system) memberCalled(text string) history.NodeID {
-	report := &r.requests().Report
 	for i := range r.addresses.all {
 		p := &r.addresses.all[i]
+		report := &r.describerOf(p.id, described.Status).requests().Report
 		own, _ := r.addresses.statusID(p) // Check has tried it
 		if report.NamesID() {
 			own = r.probes[p.id].lastWords().Text(report.ID)

@@ -50,13 +50,13 @@ func (r *system) maskWrites() {
 func (r *system) removeSecrets(p *prober) error {
 	var errs []error
 	dir, stray := p.member.Dir, ""
-	if p.placement != nil {
-		stray = p.placement.Stray()
+	if p.build().placement != nil {
+		stray = p.build().placement.Stray()
 		errs = append(errs, container.RemoveStates(dir))
 	}
 	if name := r.masked.Load(); name != nil {
 		stray = "the value of " + *name + " looks like a secret, so it is masked in the write log"
-		if p.placement != nil {
+		if p.build().placement != nil {
 			stray += "; if it isn't one, put it into the Compose file"
 		}
 	}

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
 
 // Setting is a value of the store's configuration that runs may vary. It is {setting.NAME} in the texts of a Store.
@@ -43,10 +45,28 @@ func (s *Store) settingsOf(spec cluster.Spec) (map[string]string, error) {
 
 func (s *Store) settingNames() string {
 	var names []string
-	for _, setting := range s.Settings {
-		names = append(names, setting.Name)
+	for _, b := range s.EachBuild() {
+		for _, setting := range b.Settings {
+			names = distinct.Append(names, setting.Name)
+		}
 	}
 	return strings.Join(names, ", ")
+}
+
+// settingsFor returns the values of one build's settings. Members keep the run's values through an upgrade, as they keep their
+// configuration. But a build has its default for a setting that the run doesn't choose, and in place of a value that only other builds list.
+func (r *system) settingsFor(b *Store) map[string]string {
+	values := b.draw(0)
+	for name := range values {
+		value, isChosen := r.addresses.settings[name]
+		lists := func(s *Store) bool {
+			return slices.ContainsFunc(s.Settings, func(setting Setting) bool { return setting.Name == name && slices.Contains(setting.Values, value) })
+		}
+		if isChosen && (lists(b) || !slices.ContainsFunc(r.EachBuild(), lists)) {
+			values[name] = value
+		}
+	}
+	return values
 }
 
 // drawn lists the settings that Spec.Vary has chosen, as NAME=VALUE.

@@ -59,7 +59,7 @@ func (r *system) startMember(p *prober) error {
 		p.member.SetArgs(p.restartArgs)
 	}
 	start := p.starts.Add(1)
-	if r.call(described.AfterStart) != nil {
+	if p.build().call(described.AfterStart) != nil && r.describerOf(p.member.ID(), described.AfterStart).call(described.AfterStart) != nil {
 		p.unprepared.Store(new(errors.New("it hasn't responded to " + described.AfterStart)))
 		r.background.Go(func() { r.followStart(p, start) })
 	}
@@ -70,7 +70,9 @@ func (r *system) startMember(p *prober) error {
 // finish, and one that has succeeded isn't repeated. It gives up when the process has ended, or the cluster is closed.
 func (r *system) followStart(p *prober, start int64) {
 	const pause = 20 * time.Millisecond
-	id, steps := p.member.ID(), r.requests().Steps(described.AfterStart)
+	id := p.member.ID()
+	requests := r.describerOf(id, described.AfterStart).requests()
+	steps := requests.Steps(described.AfterStart)
 	for state := "running"; state == "running" || state == "paused"; state = p.member.State() {
 		ctx, cancel := context.WithTimeout(r.lifetime, requestTimeout)
 		_, err := r.send(ctx, steps[0], id, id, r.leader())
@@ -79,7 +81,7 @@ func (r *system) followStart(p *prober, start int64) {
 		case p.starts.Load() != start:
 			return
 		case err != nil:
-			p.unprepared.Store(new(fmt.Errorf("%s: %w", r.requests().Place(steps[0]), err)))
+			p.unprepared.Store(new(fmt.Errorf("%s: %w", requests.Place(steps[0]), err)))
 			if sleep.For(r.lifetime, pause) != nil {
 				return
 			}
@@ -113,7 +115,7 @@ func (r *system) erase(ctx context.Context, p *prober) error {
 		err = errors.Join(err, os.RemoveAll(filepath.Join(data, file.Name())))
 	}
 	if r.Compose != nil {
-		p.placement.NoteEnd()
+		p.build().placement.NoteEnd()
 		err = errors.Join(err, container.RemoveStates(p.member.Dir))
 	}
 	return err
@@ -126,7 +128,7 @@ func (r *system) restartEmpty(ctx context.Context, p *prober, leader history.Nod
 	}
 	defer p.lock()()
 	p.rejoins.Add(1)
-	args, err := r.configure(ctx, p, r.addresses.ledBy(leader))
+	args, err := r.configure(ctx, p, r.addresses.ledBy(leader), withoutData)
 	if err != nil {
 		return err
 	}

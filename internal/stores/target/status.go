@@ -17,8 +17,13 @@ func (r *system) status(ctx context.Context, id history.NodeID) history.Status {
 	if report.Up {
 		r.probes[id].member.NoteServing()
 	}
+	if report.Up && len(r.Builds) > 0 {
+		if _, seen := r.probes[id].programs.Load(r.probes[id].build().place); !seen {
+			r.probes[id].notePrograms()
+		}
+	}
 	if report.Up && r.Compose != nil {
-		r.probes[id].placement.NoteServing()
+		r.probes[id].build().placement.NoteServing()
 	}
 	return report
 }
@@ -68,7 +73,7 @@ func (r *system) knownMembers(speaker history.NodeID, listed []history.NodeID) (
 // leaderKnownTo returns the leader that a member names. If members only say whether they lead, a follower's leader is inferred.
 func (r *system) leaderKnownTo(ctx context.Context, p *prober, said cluster.Reply) (leader history.NodeID, inferred bool) {
 	id := p.member.ID()
-	if p.leader.zero() && !said.SaysLeader {
+	if p.build().leader.zero() && !said.SaysLeader {
 		p.leads.Store(len(r.probes) == 1)
 		r.claims.LeaderOf(id, said.Term, false) // this withdraws an earlier claim
 		leader = r.leader()
@@ -76,7 +81,7 @@ func (r *system) leaderKnownTo(ctx context.Context, p *prober, said cluster.Repl
 	}
 	leads := r.claimsLead(ctx, p, said)
 	p.leads.Store(leads)
-	if p.leader.zero() {
+	if p.build().leader.zero() {
 		r.saysLeader.Store(true)
 		if said.Leader != "" && !leads {
 			r.namesLeader.Store(true)
@@ -151,8 +156,8 @@ func (p *prober) ownStatus(ctx context.Context) (cluster.Reply, error) {
 		return cluster.Reply{}, *unprepared
 	case !slices.Contains(p.supports, cluster.AskStatus):
 		return cluster.Reply{}, p.isReady(ctx)
-	case !p.ready.zero():
-		if err := p.ask(ctx, p.ready); err != nil {
+	case !p.build().ready.zero():
+		if err := p.ask(ctx, p.build().ready); err != nil {
 			return cluster.Reply{}, err
 		}
 	}

@@ -71,6 +71,9 @@ type Store struct {
 	// Goals are the "sometimes" and "reachable" assertions that a simulation has found in the server's source.
 	Goals []history.Assertion `json:",omitempty"`
 
+	// Builds are all that members run in turn, in a store that Across has returned; nil = there is only this one.
+	Builds []Build `json:",omitempty"`
+
 	// Built has the paths of binaries that were built from those packages for runs in real time; "" = the file's own command is used.
 	Built struct{ Server, Client string } `json:"-"`
 	// Supports is what the client program offers; nil = it hasn't been asked.
@@ -145,12 +148,16 @@ func (s *Store) Level(name string) (Level, error) {
 	return Level{}, fmt.Errorf("unknown level %q of %s; allowed: %s", name, s.Name, strings.Join(names, ", "))
 }
 
-// AllSecrets returns those of the environment, of the file itself, and of its Compose file.
+// AllSecrets returns those of the environment, of the file itself, and of its Compose file, for all builds.
 func (s *Store) AllSecrets() map[string]string {
-	if s.Compose == nil {
-		return secrets.Union(s.Secrets, s.Literals)
+	var sets []secrets.Values
+	for _, b := range s.EachBuild() {
+		sets = append(sets, b.Secrets, b.Literals)
+		if b.Compose != nil {
+			sets = append(sets, b.Compose.Secrets)
+		}
 	}
-	return secrets.Union(s.Secrets, s.Literals, s.Compose.Secrets)
+	return secrets.Union(sets...)
 }
 
 // RequestSecrets returns what a built-in client fills into its requests, and redacts from responses. Unlike in AllSecrets, each variable

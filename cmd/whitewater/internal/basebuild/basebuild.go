@@ -1,9 +1,7 @@
 package basebuild
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,6 +10,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/runner/builds"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
@@ -25,35 +24,31 @@ type Pair struct {
 	New, Base *scenarios.Scenario // they only differ in their builds
 	Title     string              // of the base: "main (3aea6092f1)"
 	Warnings  []string
+	// Pinned stands for the base as target.upgrade-from, whichever copy of the checkout the scenario tests.
+	Pinned string
 
 	runner   *runner.Runner
 	base     revision.Base
 	checkout *revision.Checkout // nil = the new build is a release
-	now, old inputs
+	now, old builds.Inputs
 	changed  []string // paths below the checkout's root, if the base is a revision
 }
 
 // Find returns the build of a scenario, and the one that a name stands for. It compiles nothing.
 func Find(ctx context.Context, r *runner.Runner, s *scenarios.Scenario, name string) (p *Pair, err error) {
-	t, dir := s.Target, ""
+	t := s.Target
 	switch {
 	case filepath.Ext(name) == ".jsonl" && !isDirectory(name):
 		return nil, failure.Usagef("--base %s: expected a Git revision, a release, or a directory\n"+
 			"   to compare with a baseline file, measure with --repeat 6 --store new, and then run: whitewater compare %[1]s new", name)
 	case !traits.Of(t.Name).Has(traits.Processes):
 		return nil, failure.Usagef("--base: %s has only one build; it works with etcd and with target files", t.Name)
-	case isDirectory(t.Binary):
-		dir = t.Binary
-	case scenarios.IsTargetFile(t.Name):
-		dir = filepath.Dir(t.Name)
-	case t.Binary != "":
-		dir = filepath.Dir(t.Binary)
 	}
 	p = &Pair{New: s, Base: new(*s), Title: name, runner: r}
-	if p.now, err = inputsOf(ctx, r, s); err != nil {
+	if p.now, err = builds.InputsOf(ctx, r, t); err != nil {
 		return nil, err
 	}
-	if err = p.resolve(ctx, name, dir); err == nil {
+	if err = p.resolve(ctx, name); err == nil {
 		err = p.inspect(ctx)
 	}
 	if err != nil && isOtherStore(name, t.Name) {
@@ -77,86 +72,24 @@ func isOtherStore(base, target string) bool {
 	return scenarios.IsTargetFile(base)
 }
 
-// resolve gives the base its build. dir is in the checkout; "" = there is none.
-func (p *Pair) resolve(ctx context.Context, name, dir string) (err error) {
-	if p.base, err = revision.Resolve(ctx, name, dir, p.now.needs()); err == nil && dir != "" {
-		p.checkout, err = revision.Open(ctx, dir, p.base)
+// resolve gives the base its build.
+func (p *Pair) resolve(ctx context.Context, name string) error {
+	found, err := builds.Find(ctx, p.New.Target, p.now, name)
+	if err != nil {
+		return err
 	}
-	t := &p.Base.Target
-	switch {
-	case errors.Is(err, revision.ErrUnknown) && dir == "":
-		return failure.Usagef("not a release or a directory; for a Git revision, run this in a checkout of etcd, or name one with --binary")
-	case errors.Is(err, revision.ErrUnknown):
-	case err != nil:
-		return failure.Environment(err)
-	case traits.Of(t.Name).Has(traits.EtcdServer):
-		err = chooseEtcd(t, p.base)
-	default:
-		if err = chooseStore(t, p.base); err != nil && p.base.Root != "" {
-			return p.findTargetFile(ctx, dir)
-		}
-	}
-	return failure.Usage(err)
-}
-
-// chooseStore takes the base's own target file, because its server may have other flags. If the server is a module of its own, as with
-// --binary, the target file stays the same.
-func chooseStore(t *scenarios.Target, base revision.Base) error {
-	t.Version = ""
-	if base.Release != "" || base.Root != "" && isDirectory(t.Binary) {
-		t.Binary = cmp.Or(base.Release, base.Path)
-		return nil
-	}
-	candidates := []string{filepath.Join(base.Path, filepath.Base(t.Name))}
-	if base.Root == "" {
-		candidates = append(candidates, base.Path, filepath.Join(base.Path, t.Name))
-	}
-	for _, path := range candidates {
-		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && scenarios.IsTargetFile(path) {
-			t.Name = path
-			return nil
-		}
-	}
-	if _, err := os.Stat(filepath.Join(base.Path, "go.mod")); err != nil || base.Root != "" {
-		return fmt.Errorf("it has no %s; choose a base that has the target file", filepath.Base(t.Name))
-	}
-	t.Binary = base.Path
-	return nil
-}
-
-// findTargetFile gives one to a revision that has none at the usual path. If the change hasn't moved it, it has added it,
-// and the base borrows it, with the files that it names and the packages that came with it, such as the client.
-func (p *Pair) findTargetFile(ctx context.Context, dir string) (err error) {
-	t, root := &p.Base.Target, p.checkout.Root
-	name := revision.Below(root, t.Name)
-	if name == "" {
-		return failure.Usagef("it has no %s; choose a base that has the target file", filepath.Base(t.Name))
-	}
-	if former := p.checkout.FormerName(ctx, name); scenarios.IsTargetFile(former) {
-		t.Name = filepath.Join(p.base.Root, former)
-		return nil
-	}
-	needs := p.now.needs()
-	needs.Lent = append(slices.Clip(p.now.named), filepath.Join(root, name))
-	for _, file := range p.now.sources {
-		if !exists(filepath.Join(p.base.Root, filepath.Dir(revision.Below(root, file)))) {
-			needs.Lent = append(needs.Lent, file)
-		}
-	}
-	if p.base, err = revision.Resolve(ctx, p.base.Commit, dir, needs); err != nil {
-		return failure.Environment(err)
-	}
-	p.checkout.Base, t.Name = p.base, filepath.Join(p.base.Root, name)
-	p.warn("the base has no %s, so it uses the checkout's copy, along with any missing packages", name)
+	p.Base.Target, p.Pinned, p.Warnings = found.Target, found.Pinned, found.Warnings
+	p.base, p.checkout = found.Source, found.Checkout
+	p.runner.ShareBuild(found)
 	return nil
 }
 
 // inspect finds out what has changed. It refuses a base that would be built from the checkout.
 func (p *Pair) inspect(ctx context.Context) (err error) {
-	if p.old, err = inputsOf(ctx, p.runner, p.Base); err != nil || p.checkout == nil || p.base.Release != "" {
+	if p.old, err = builds.InputsOf(ctx, p.runner, p.Base.Target); err != nil || p.checkout == nil || p.base.Release != "" {
 		return err
 	}
-	if workspace := os.Getenv("GOWORK"); workspace != "" && workspace == p.old.workspace {
+	if workspace := os.Getenv("GOWORK"); workspace != "" && workspace == p.old.Workspace {
 		return failure.Usagef("GOWORK=%s would build the base from the same directories as the change; unset it", workspace)
 	}
 	if p.changed, err = p.checkout.Changed(ctx); err != nil {
@@ -165,7 +98,7 @@ func (p *Pair) inspect(ctx context.Context) (err error) {
 	p.changed = slices.DeleteFunc(p.changed, func(name string) bool {
 		return revision.Below(p.runner.Root, filepath.Join(p.checkout.Root, name)) != ""
 	})
-	for _, file := range p.old.sources {
+	for _, file := range p.old.Sources {
 		name := revision.Below(p.checkout.Root, file)
 		if slices.Contains(p.changed, name) && revision.Below(p.base.Root, file) == "" && p.Base.Target.Name != p.New.Target.Name {
 			return failure.Usagef("it would be built from the checkout's %s; look for a symlink or a replace directive that leads there", name)
@@ -209,9 +142,4 @@ func some(names []string) string {
 func isDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -122,7 +122,7 @@ func TestSidesThatCantDifferAreRefused(t *testing.T) {
 	if err := pair.Build(t.Context()); err == nil || !strings.Contains(err.Error(), "the same program, store;") {
 		t.Errorf("with a server from PATH: got %v", err)
 	}
-	t.Setenv("GOWORK", pair.now.workspace)
+	t.Setenv("GOWORK", pair.now.Workspace)
 	if _, err := Find(t.Context(), r, s, "main"); err == nil || !strings.Contains(err.Error(), "unset it") {
 		t.Errorf("with GOWORK: got %v", err)
 	}
@@ -177,7 +177,7 @@ func TestABenchmarkDoesNotUseAStaleBinary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := pair.rebuild(t.Context(), pair.New, pair.now.store); err != nil {
+	if err := pair.rebuild(t.Context(), pair.New, pair.now.Store); err != nil {
 		t.Fatal(err)
 	}
 	if store, err := r.Store(pair.New.Target.Name); err != nil || store.Built.Server == "" {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/runner/builds"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -22,17 +23,17 @@ func (p *Pair) Build(ctx context.Context) error {
 	if err := p.checkDifferent(ctx); err != nil {
 		return err
 	}
-	if err := p.build(ctx, p.New, p.now.store); err != nil {
+	if err := p.build(ctx, p.New, p.now.Store); err != nil {
 		return err
 	}
-	return p.InBase(p.build(ctx, p.Base, p.old.store))
+	return p.InBase(p.build(ctx, p.Base, p.old.Store))
 }
 
 func (p *Pair) build(ctx context.Context, s *scenarios.Scenario, store *target.Store) error {
 	if p.runner.Simulated {
 		return p.runner.Build(ctx, s)
 	}
-	if err := buildCheckout(ctx, &s.Target, p.runner.Simulator.Building); err != nil {
+	if err := builds.BuildCheckout(ctx, &s.Target, p.runner.Simulator.Building); err != nil {
 		return err
 	}
 	if err := p.rebuild(ctx, s, store); err != nil {
@@ -62,7 +63,7 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 	if err := p.checkIgnoredBuild(); err != nil {
 		return err
 	}
-	old, now := p.old.store, p.now.store
+	old, now := p.old.Store, p.now.Store
 	sameSetup := p.sameSetup()
 	if now != nil && !p.runner.Simulated && old.Command[0] == now.Command[0] && !strings.Contains(now.Command[0], "{here}") {
 		if sameSetup && !strings.Contains(fmt.Sprint(now.Command, now.Env), "{here}") { // an interpreter would get its script there
@@ -72,9 +73,9 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 		p.warn("both sides start the same program, %s, so only the target file and the files below {here} are compared", now.Command[0])
 	}
 	a, b := p.Base.Target, p.New.Target
-	sameCode := len(p.now.code) > 0 && maps.Equal(p.old.code, p.now.code) && p.base.Release == "" &&
+	sameCode := len(p.now.Code) > 0 && maps.Equal(p.old.Code, p.now.Code) && p.base.Release == "" &&
 		!slices.ContainsFunc(p.changed, func(name string) bool { return !forReaders(name) && path.Ext(name) != ".go" })
-	sameBinary := now == nil && (a.Etcd != "" && a.Etcd == b.Etcd || runner.SumOf(a.Binary) != "" && runner.SumOf(a.Binary) == runner.SumOf(b.Binary))
+	sameBinary := now == nil && (a.Etcd != "" && a.Etcd == b.Etcd || builds.SumOf(a.Binary) != "" && builds.SumOf(a.Binary) == builds.SumOf(b.Binary))
 	switch {
 	case p.sameCommit(ctx):
 		p.warn("both sides are the same commit")
@@ -86,6 +87,6 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 
 // sameSetup reports whether both sides have the same target file, and the same files that it names.
 func (p *Pair) sameSetup() bool {
-	sameText := func(a, b string) bool { return runner.SumOf(a) == runner.SumOf(b) }
-	return p.now.store == nil || bytes.Equal(p.old.store.Source, p.now.store.Source) && slices.EqualFunc(p.old.named, p.now.named, sameText)
+	sameText := func(a, b string) bool { return builds.SumOf(a) == builds.SumOf(b) }
+	return p.now.Store == nil || bytes.Equal(p.old.Store.Source, p.now.Store.Source) && slices.EqualFunc(p.old.Named, p.now.Named, sameText)
 }

@@ -15,7 +15,7 @@ import (
 // GreetBase asks the base's client program what it supports, so that both builds are compared without what it lacks.
 // Otherwise, a change that adds a setting or an operation would be blamed for every old bug.
 func (c *Proposal) GreetBase(ctx context.Context) error {
-	old, now := c.Pair.old.store, c.Pair.now.store
+	old, now := c.Pair.old.Store, c.Pair.now.Store
 	if old == nil {
 		return nil
 	}

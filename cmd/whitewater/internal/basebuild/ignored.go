@@ -20,12 +20,12 @@ var (
 // checkIgnoredBuild refuses a base that would run the checkout's build output. The base gets the files that Git ignores from the checkout,
 // which is right for certificates and dependencies, but not for a program that may have been built from the changed files.
 func (p *Pair) checkIgnoredBuild() error {
-	if p.now.store == nil || p.now.store.Simulate.Server != "" || len(p.base.Ignored) == 0 {
+	if p.now.Store == nil || p.now.Store.Simulate.Server != "" || len(p.base.Ignored) == 0 {
 		return nil
 	}
 	compared := map[string]bool{revision.Below(p.checkout.Root, p.New.Target.Name): true}
 	var programs []string
-	for _, file := range p.now.named {
+	for _, file := range p.now.Named {
 		name := revision.Below(p.checkout.Root, file)
 		compared[name] = true
 		if slices.Contains(p.base.Ignored, name) && isProgram(p.checkout.Root, name) {

@@ -44,7 +44,7 @@ func (p *Pair) Proposal(ctx context.Context) (*Proposal, error) {
 	c := &Proposal{Pair: p, Gate: gate.Gate{Change: change.Between(old, now), Title: p.Title, OnBase: gate.BuildOf(p.Base.Target)}}
 	p.runner.Simulator.Covered = c.packages()
 	if c.Unbuilt = p.unbuilt(c.Change); p.checkout != nil {
-		c.copies = &checkoutCopies{Checkout: p.checkout, ctx: ctx, change: c.Change, target: p.New.Target, needs: p.now.needs()}
+		c.copies = &checkoutCopies{Checkout: p.checkout, ctx: ctx, change: c.Change, target: p.New.Target, needs: p.now.Needs()}
 		c.Checkout = c.copies
 		c.copies.runs, err = filepath.Abs(p.runner.Root)
 	}
@@ -53,19 +53,19 @@ func (p *Pair) Proposal(ctx context.Context) (*Proposal, error) {
 
 // addIncluded adds the changed files below {here} to both builds, if the server gets any file there. That may include others.
 func (p *Pair) addIncluded(old, now *change.Build) (err error) {
-	if len(p.now.named) == 0 {
+	if len(p.now.Named) == 0 {
 		return nil
 	}
 	for _, name := range p.changed {
 		here := cmp.Or(
-			revision.Below(p.now.store.Folder, filepath.Join(p.checkout.Root, name)),
-			revision.Below(p.old.store.Folder, filepath.Join(p.base.Root, name)),
+			revision.Below(p.now.Store.Folder, filepath.Join(p.checkout.Root, name)),
+			revision.Below(p.old.Store.Folder, filepath.Join(p.base.Root, name)),
 		)
 		counted := slices.Contains([]string{".go", ".mod", ".sum", ".work"}, path.Ext(name)) || here == filepath.Base(p.New.Target.Name)
 		if here != "" && !counted && !forReaders(name) {
 			err = errors.Join(err,
-				addRead(now, p.now.store, filepath.Join(p.now.store.Folder, here)),
-				addRead(old, p.old.store, filepath.Join(p.old.store.Folder, here)))
+				addRead(now, p.now.Store, filepath.Join(p.now.Store.Folder, here)),
+				addRead(old, p.old.Store, filepath.Join(p.old.Store.Folder, here)))
 		}
 	}
 	return err
@@ -84,16 +84,16 @@ func (p *Pair) unbuilt(c *change.Change) (names []string) {
 			simulated[name], simulated[path.Dir(name)], simulated[file.Path] = true, true, true
 		}
 	}
-	for _, code := range []map[string]string{p.now.code, p.old.code} {
+	for _, code := range []map[string]string{p.now.Code, p.old.Code} {
 		for name := range code { // such as a file that needs cgo, or a module that only that file imports
-			if p.base.Release == "" && p.checkout != nil && p.now.code[name] != p.old.code[name] && !simulated[name] {
+			if p.base.Release == "" && p.checkout != nil && p.now.Code[name] != p.old.Code[name] && !simulated[name] {
 				names = append(names, name)
 			}
 		}
 	}
 	for _, name := range p.changed {
 		file := filepath.Join(p.checkout.Root, name)
-		readByBoth := p.old.store != nil && bytes.Contains(p.old.store.Source, []byte(file))
+		readByBoth := p.old.Store != nil && bytes.Contains(p.old.Store.Source, []byte(file))
 		mayGenerate := len(p.base.Ignored) > 0 && !forReaders(name) && !simulated[file] && !simulated[filepath.Join(p.base.Root, name)]
 		if readByBoth || mayGenerate {
 			names = append(names, name)

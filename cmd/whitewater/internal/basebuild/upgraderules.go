@@ -1,7 +1,6 @@
 package basebuild
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -46,6 +45,3 @@ func minorOf(t scenarios.Target) int {
 	}
 	return 0
 }
-
-// BaseName returns a name that keeps standing for the base.
-func (p *Pair) BaseName() string { return cmp.Or(p.base.Commit, p.base.Release, p.base.Path) }

@@ -114,12 +114,13 @@ func (k *kernel) buildRoot() {
 	s := k.sandbox
 	entries, err := os.ReadDir("/")
 	must(err)
+	links := append([]string{tracer.HereLink}, k.config.Links...)
 	for _, entry := range entries {
-		if name := "/" + entry.Name(); k.onHost(name) && name != tracer.HereLink {
+		if name := "/" + entry.Name(); k.onHost(name) && !slices.Contains(links, name) {
 			s.Share(name, name)
 		}
 	}
-	for _, name := range []string{tracer.HereLink, k.topDirectory()} {
+	for _, name := range append(links, k.topDirectory()) {
 		if name != "/" && !slices.Contains(tracer.TempDirs, name) {
 			s.Share(k.stage+name, name)
 		}

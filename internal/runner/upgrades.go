@@ -1,0 +1,224 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/runner/builds"
+	"github.com/whitewater-kv/whitewater/internal/runner/failure"
+	"github.com/whitewater-kv/whitewater/internal/source/revision"
+	"github.com/whitewater-kv/whitewater/internal/stores/compose"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// otherBuild is a build that members run before or after that of the scenario's target.
+type otherBuild struct{ *builds.Build }
+
+// ShareBuild has the pinned name of a build stand for it in all scenarios, also in those that test a copy of the checkout without its history.
+func (r *Runner) ShareBuild(b *builds.Build) { r.sharedBuilds.Store(b.Pinned, otherBuild{Build: b}) }
+
+// findBuild returns the build that a name in target.upgrade-from or target.upgrades stands for. It only looks once for each target.
+func (r *Runner) findBuild(own scenarios.Target, name string) (otherBuild, error) {
+	if shared, found := r.sharedBuilds.Load(name); found {
+		return shared.(otherBuild), nil
+	}
+	return readOnce(&r.otherBuilds, fmt.Sprintln(name, own.Name, own.Binary), func() (otherBuild, error) {
+		b, err := r.searchBuild(context.Background(), own, name) // all runs share the result, so none of them may cancel it
+		return otherBuild{Build: b}, err
+	})
+}
+
+func (r *Runner) searchBuild(ctx context.Context, own scenarios.Target, name string) (*builds.Build, error) {
+	isEtcd := traits.Of(own.Name).Has(traits.EtcdServer)
+	switch {
+	case isEtcd && name == cluster.BuiltIn:
+		own.Binary, own.Etcd = "", ""
+		return &builds.Build{Target: own, Pinned: name}, nil
+	case isEtcd && scenarios.IsTargetFile(name):
+		return nil, failure.Usagef("a target file can't be a build of %s; expected a release, a checkout, a binary, or %s", own.Name, cluster.BuiltIn)
+	case revision.IsCopyOf(builds.DirectoryOf(own), name): // a gate has stored this run of its base
+		return &builds.Build{Target: own, Pinned: name}, nil
+	}
+	inputs, err := builds.InputsOf(ctx, r, own)
+	if err != nil {
+		return nil, err
+	}
+	return builds.Find(ctx, own, inputs, name)
+}
+
+// otherBuildsOf returns those of target.upgrade-from and target.upgrades, in this order.
+func (r *Runner) otherBuildsOf(t scenarios.Target) (all []otherBuild, err error) {
+	for i, name := range t.OtherBuilds() {
+		b, err := r.findBuild(t, name)
+		if err != nil {
+			return nil, aboutBuild(t, i, err)
+		}
+		all = append(all, b)
+	}
+	return all, nil
+}
+
+// aboutBuild says which of a target's OtherBuilds an error is about.
+func aboutBuild(t scenarios.Target, i int, err error) error {
+	field := "target.upgrades"
+	if i == 0 && t.UpgradeFrom != "" {
+		field = "target.upgrade-from"
+	}
+	return fmt.Errorf("%s %s: %w", field, t.OtherBuilds()[i], err)
+}
+
+// pinBuilds gives a scenario's other builds names that mean the same when the run is repeated.
+func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
+	t := &c.Scenario.Target
+	if !t.HasOtherBuilds() || !traits.Of(t.Name).Has(traits.Processes) {
+		return nil
+	}
+	t.Upgrades = slices.Clone(t.Upgrades)
+	for i, name := range t.Upgrades { // as a base, a branch would stand for the commit at which the checkout has left it
+		t.Upgrades[i] = cmp.Or(revision.Tip(ctx, name, builds.DirectoryOf(*t)), name)
+	}
+	all, err := r.otherBuildsOf(*t)
+	if err != nil {
+		return err
+	}
+	for _, b := range all {
+		c.LeftOut = append(c.LeftOut, b.Warnings...)
+		if ignored := b.Source.Ignored; len(ignored) > 0 {
+			c.note("Git ignores %s, so %s has the checkout's version", strings.Join(spelling.FirstFew(ignored, 3, "and %d more"), ", "), b.title())
+		}
+	}
+	if t.UpgradeFrom != "" {
+		t.UpgradeFrom, all = all[0].Pinned, all[1:]
+	}
+	for i, b := range all {
+		t.Upgrades[i] = b.Pinned
+	}
+	return nil
+}
+
+// title returns a short name for readers. It is the same on every machine, because simulated histories have it.
+func (b otherBuild) title() string {
+	const hashLength, shortHash = 40, 10
+	switch {
+	case filepath.IsAbs(b.Pinned) && filepath.Base(b.Pinned) == target.SourceFile:
+		return filepath.Base(filepath.Dir(b.Pinned))
+	case filepath.IsAbs(b.Pinned):
+		return filepath.Base(b.Pinned)
+	case len(b.Pinned) >= hashLength && b.Source.Release == "":
+		return b.Pinned[:shortHash]
+	}
+	return path.Base(b.Pinned)
+}
+
+// ownTitle is the name of the target's own build, unless the scenario chooses a version of it.
+const ownTitle = "current"
+
+// storeOf is Store for all builds of a target.
+func (r *Runner) storeOf(t scenarios.Target) (*target.Store, error) {
+	own, err := r.Store(t.Name)
+	if err != nil || own == nil || !t.HasOtherBuilds() || r.Connects {
+		return own, err
+	}
+	others, err := r.otherBuildsOf(t)
+	if err != nil {
+		return nil, err
+	}
+	var all []target.Build
+	for i, b := range others {
+		store, err := r.storeOfBuild(t, b)
+		if err == nil {
+			err = failure.Usage(own.CheckUpgrade(store))
+		}
+		if err != nil {
+			return nil, aboutBuild(t, i, err)
+		}
+		all = append(all, target.Build{Name: b.title(), Store: store, Binary: b.Target.Binary})
+	}
+	title, at := cmp.Or(t.Binary, own.Simulate.Version, ownTitle), len(all)-len(t.Upgrades)
+	if info, err := os.Stat(t.Binary); err == nil && info.IsDir() {
+		title = ownTitle
+	}
+	return target.Across(slices.Insert(all, at, target.Build{Name: path.Base(title), Store: own, Binary: t.Binary, Own: true})), nil
+}
+
+// storeOfBuild returns a new copy of another build's store. If the build is a Compose file, the rest is that of the scenario's target file.
+func (r *Runner) storeOfBuild(own scenarios.Target, b otherBuild) (*target.Store, error) {
+	name := b.Target.Name
+	if name == own.Name {
+		return r.Store(name)
+	}
+	read, _ := r.ReadStore(own.Name) // storeOf has read it
+	if read.Compose != nil {
+		_, _ = readOnce(&r.stores, name, func() (*target.Store, error) { return r.withComposeFile(read, name) }) // ReadStore returns the result
+	}
+	store, err := r.unamended(name)
+	if err == nil && r.AmendOthers != nil {
+		r.AmendOthers(store)
+	}
+	return store, err
+}
+
+// composeServices matches the field that every Compose file has, and no target file.
+var composeServices = regexp.MustCompile(`(?m)^services\s*:`)
+
+// withComposeFile returns a store with another main Compose file, or that of a target file if the file is one.
+func (r *Runner) withComposeFile(own *target.Store, file string) (*target.Store, error) {
+	if text, err := os.ReadFile(file); err != nil || !composeServices.Match(text) {
+		return scenarios.LoadTarget(file, r.vetting())
+	}
+	other, request := *own, own.Compose.Request
+	request.Files = append([]string{file}, request.Files[1:]...)
+	other.Compose = &compose.Project{Request: request}
+	return &other, nil
+}
+
+// etcdBuilds returns the targets of a scenario's other builds of etcd, or nil if it tests another store.
+func (r *Runner) etcdBuilds(t scenarios.Target) (all []scenarios.Target, err error) {
+	if !traits.Of(t.Name).Has(traits.EtcdServer) {
+		return nil, nil
+	}
+	others, err := r.otherBuildsOf(t)
+	for _, b := range others {
+		all = append(all, b.Target)
+	}
+	return all, err
+}
+
+// etcdServers returns a target whose builds are named as cluster.Spec wants them. It compiles those that are checkouts.
+func (r *Runner) etcdServers(ctx context.Context, t scenarios.Target) (scenarios.Target, error) {
+	others, err := r.etcdBuilds(t)
+	if err != nil || len(others) == 0 {
+		return t, err
+	}
+	var names []string
+	for _, other := range others {
+		if err := builds.BuildCheckout(ctx, &other, r.Simulator.Building); err != nil {
+			return t, err
+		}
+		names = append(names, cmp.Or(other.Etcd, other.Binary, cluster.BuiltIn))
+	}
+	t.RenameOtherBuilds(names)
+	return t, builds.BuildCheckout(ctx, &t, r.Simulator.Building)
+}
+
+// checkRealBuilds refuses a build of a target file's store that only a simulation can make.
+func checkRealBuilds(store *target.Store) error {
+	for _, b := range store.Builds {
+		if b.Binary != "" && !b.Own {
+			return failure.Usagef("the build %s needs --simulate, because only a simulation builds another version of a module; "+
+				"in real time, name a Git revision, or a directory with a target file", b.Name)
+		}
+	}
+	return nil
+}
