@@ -21,8 +21,9 @@ type stalls struct {
 	members map[history.NodeID]*service
 	// brief has the shorter stalls of a store whose election timeout isn't known, which would count with a usual one; nil = it is known.
 	brief *service
-	// writes only follows writes, which show whether the majority that a storm leaves makes progress; nil = there is no storm.
+	// writes only follows writes, which show whether the majority that a storm or an upgrade leaves makes progress; nil = there is neither.
 	writes   *service
+	writers  *writers // nil = no member changes its build
 	lateness lateness
 }
 
@@ -37,15 +38,20 @@ func newStalls(h *history.History) *stalls {
 	if m.ElectionTimeout == 0 {
 		s.brief = &service{shortest: shortestStall(&history.Meta{ElectionTimeout: history.Tempo(0), Simulated: m.Simulated, Startup: m.Startup})}
 	}
-	if h.Storm() != nil {
+	if s.writers = newWriters(h, s.memberShortest(m)); h.Storm() != nil || s.writers != nil {
 		s.writes = &service{shortest: s.cluster.shortest}
 	}
 	if !indirect(m) { // other stores may only serve through their leader
 		for _, node := range m.Nodes {
-			s.members[node] = &service{ofMember: true, shortest: max(history.TimeToRecover, m.RecoveryTimeout, s.cluster.shortest)}
+			s.members[node] = &service{ofMember: true, shortest: s.memberShortest(m)}
 		}
 	}
 	return s
+}
+
+// memberShortest returns for how long a single member may serve nothing.
+func (s *stalls) memberShortest(m *history.Meta) time.Duration {
+	return max(history.TimeToRecover, m.RecoveryTimeout, s.cluster.shortest)
 }
 
 // shortestStall returns for how long a majority may serve nothing. Stores also have timeouts that don't shrink with their election timeout:
@@ -79,11 +85,13 @@ func (s *stalls) step(w *check.Window) {
 		}
 		if s.writes != nil && isWrite(op) {
 			s.writes.add(op)
+			s.writers.add(op)
 		}
 		s.lateness.add(&w.History.Meta, op)
 	}
 	if s.writes != nil {
 		s.writes.reach(w.Until)
+		s.writers.reach(w.Until)
 	}
 	if s.cluster.reach(w.Until); s.brief != nil {
 		s.brief.reach(w.Until)
@@ -109,7 +117,10 @@ func (s *stalls) judge(f *check.Findings, lim verdict.Limits) {
 	}
 	for _, node := range h.Meta.Nodes {
 		if s.members[node] != nil {
-			j.judgeMember(f, node)
+			j.judgeMember(f, node, memberService{s.members[node], &s.cluster, "served nothing"})
+		}
+		if own := s.writers.of(node); own != nil && f.Failures == 0 {
+			j.judgeMember(f, node, memberService{own, s.writes, "acknowledged no write"})
 		}
 	}
 }
@@ -172,10 +183,16 @@ func (j *stallJudge) judgeBrief(f *check.Findings) {
 	}
 }
 
+// memberService is what the clients of one member got of some requests, beside what all clients got of them.
+type memberService struct {
+	own, all *service
+	failed   string // says that it served none
+}
+
 // judgeMember files the stalls of a member during which the others served, up to the first violation.
-func (j *stallJudge) judgeMember(f *check.Findings, node history.NodeID) {
-	m := j.members[node]
-	find := func(silence period) *stall { return j.memberStall(node, silence) }
+func (j *stallJudge) judgeMember(f *check.Findings, node history.NodeID, served memberService) {
+	m := served.own
+	find := func(silence period) *stall { return j.memberStall(node, served, silence) }
 	m.endSilence(j.h.Meta.LoadEnd)
 	for _, silence := range m.silences {
 		found := j.decisiveStall(m, silence, find)
@@ -216,21 +233,21 @@ func (j *stallJudge) isViolation(s *stall) bool {
 }
 
 // memberStall returns the first stall of a member in one of its silences, or nil.
-func (j *stallJudge) memberStall(node history.NodeID, silence period) *stall {
+func (j *stallJudge) memberStall(node history.NodeID, served memberService, silence period) *stall {
 	h := j.h
 	for _, calm := range j.disturbed.calm(silence, h.Meta.Nodes, len(h.Meta.Nodes)) {
-		series := j.members[node].refused(calm)
+		series := served.own.refused(calm)
 		if series == nil {
 			continue
 		}
 		during := spanOf(series)
-		if overlap(j.cluster.silences, during.from, during.to) > 0 {
+		if overlap(served.all.silences, during.from, during.to) > 0 {
 			continue
 		}
 		found := verdict.OfMember(broken.MemberStall, node, during.to).Since(during.from).Unless(damaged(h, node, during.to), excuse.DamagedMember).
 			Unless(j.lateness.during(during), excuse.BusyMachine)
-		why := fmt.Sprintf("%s served nothing for %s from %s on, although no fault was active and other members served",
-			node, certificate.Ago(during.to-during.from), h.When(during.from))
+		why := fmt.Sprintf("%s %s for %s from %s on, although no fault was active and other members served",
+			node, served.failed, certificate.Ago(during.to-during.from), h.When(during.from))
 		return &stall{found, why, series, []history.NodeID{node}}
 	}
 	return nil

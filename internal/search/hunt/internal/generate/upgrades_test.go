@@ -1,0 +1,35 @@
+package generate
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/harness"
+	"github.com/whitewater-kv/whitewater/nemesis"
+	"github.com/whitewater-kv/whitewater/scenarios"
+)
+
+// Each seed file gives scenarios that begin on the older build, and only go back to it if the store allows that.
+func TestUpgradeScenarios(t *testing.T) {
+	for _, rollbacks := range []bool{false, true} {
+		sp := (&Space{Base: scenarios.Default(), Workloads: Workloads(), Faults: Faults(), UpgradeFrom: "main", Rollbacks: rollbacks, simulated: true}).withUpgrades()
+		for _, template := range builtInTemplates("upgrades") {
+			drawn := 0
+			for n := range 10 {
+				s := sp.drawUpgrade(newRandom(1, "test", n), template)
+				if s == nil {
+					continue
+				}
+				drawn++
+				steps := harness.ExactSchedule(s)
+				goesBack := slices.ContainsFunc(steps, func(step nemesis.Step) bool { return step.Fault == "downgrade" })
+				if s.Target.UpgradeFrom != "main" || !steps.Needs(nemesis.Releases) || goesBack && !rollbacks {
+					t.Errorf("%s, with rollbacks %v:\n%s", template.name, rollbacks, s.Brief())
+				}
+			}
+			if possible := rollbacks || !slices.Contains(template.first.Hunt.Needs, "downgrade"); possible && drawn < 8 || !possible && drawn > 0 {
+				t.Errorf("%s, with rollbacks %v: %d of 10 draws gave a scenario", template.name, rollbacks, drawn)
+			}
+		}
+	}
+}
