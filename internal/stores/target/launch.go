@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 	"github.com/whitewater-kv/whitewater/internal/stores/members"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
@@ -114,7 +115,7 @@ func (s *Store) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster
 	r.redactor = secrets.Values(s.AllSecrets()).Redactor()
 	r.maskWrites()
 	r.joining = make(chan struct{}, 1)
-	r.lines.open = map[[2]string]cluster.Client{}
+	r.lines.open, r.lines.own = map[lineKey]cluster.Client{}, map[*described.API]*described.Clients{}
 	r.lifetime, r.endLifetime = context.WithCancel(context.Background())
 	var all []*members.Member
 	for i := range spec.Nodes {

@@ -113,13 +113,14 @@ func (r *system) sendAbout(ctx context.Context, call string, about, leader histo
 
 // send sends a call with the placeholders of one member to another, once.
 func (r *system) send(ctx context.Context, call string, about, to, leader history.NodeID) (answer described.Trace, err error) {
-	values, err := r.addresses.ledBy(leader).valuesFor(r.call(call), r.addresses.placeOf(about), func(path string) (string, error) {
+	b := r.describerOf(to, call)
+	values, err := r.addresses.ledBy(leader).ofBuild(b, r.settingsFor(b)).valuesFor(b.call(call), r.addresses.placeOf(about), func(path string) (string, error) {
 		return r.fromStatus(ctx, about, path)
 	})
 	if err != nil {
 		return answer, err
 	}
-	client, err := r.line(ctx, to, cmp.Or(r.call(call).Port, r.Ports[0]))
+	client, err := r.line(ctx, b, to, cmp.Or(b.call(call).Port, r.Ports[0]))
 	if err != nil {
 		return answer, err
 	}
@@ -170,28 +171,33 @@ func (a *addresses) valuesFor(call *described.Call, of *place, status func(path 
 	return values, nil
 }
 
-// lines are the clients that carry the file's requests, by member and port. No fault cuts their connections.
+// lines are the clients that carry the file's requests, by description, member, and port. No fault cuts their connections.
 type lines struct {
 	mu   sync.Mutex
-	open map[[2]string]cluster.Client
-	own  *described.Clients // unless the requests go through the run's built-in client
+	open map[lineKey]cluster.Client
+	own  map[*described.API]*described.Clients // unless the requests go through the run's built-in client
 }
 
-// line returns the client for a port of a member.
-func (r *system) line(ctx context.Context, id history.NodeID, port string) (client cluster.Client, err error) {
+type lineKey struct {
+	requests *described.API
+	id       history.NodeID
+	port     string
+}
+
+// line returns the client that sends a build's requests to a port of a member.
+func (r *system) line(ctx context.Context, b *Store, id history.NodeID, port string) (client cluster.Client, err error) {
 	r.lines.mu.Lock()
 	defer r.lines.mu.Unlock()
-	key := [2]string{string(id), port}
+	key := lineKey{b.requests(), id, port}
 	if client := r.lines.open[key]; client != nil {
 		return client, nil
 	}
 	endpoint, err := r.bypass(id, r.addresses.placeOf(id).nearPorts[port])
-	sharesCredentials := r.Described != nil && r.spec.Program != nil && r.Described.CapturesSecrets()
 	switch way := (cluster.Way{Endpoint: endpoint}); {
 	case err != nil:
-	case !r.requests().Is(described.GRPC) && !sharesCredentials:
-		r.lines.own = cmp.Or(r.lines.own, &described.Clients{API: r.requests()})
-		client, err = r.lines.own.Open(id, way, "")
+	case !r.usesRunClient(b):
+		r.lines.own[key.requests] = cmp.Or(r.lines.own[key.requests], &described.Clients{API: key.requests})
+		client, err = r.lines.own[key.requests].Open(id, way, "")
 	case r.spec.Program == nil: // only the harness links that library
 		err = fmt.Errorf("the requests of %s need a gRPC client, which is only available during a run", r.Name)
 	default:
