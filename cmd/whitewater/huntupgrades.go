@@ -28,6 +28,9 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 		return
 	}
 	obstacle, allowsRollback := change.Pair.UpgradeRules()
+	upgrade := *space.Base
+	upgrade.Target.UpgradeFrom = change.Pair.Pinned
+	_, unable := call.Admit(&upgrade)
 	switch {
 	case !slices.Contains(promises, history.RollingUpgrades):
 		opts.NoUpgrades = "the target file lacks promises: [" + history.RollingUpgrades + "]"
@@ -37,6 +40,8 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 		opts.NoUpgrades = "--programs only leaves them out"
 	case obstacle != "":
 		opts.NoUpgrades = obstacle
+	case unable != nil:
+		opts.NoUpgrades = unable.Error()
 	default:
 		space.UpgradeFrom, space.Rollbacks = change.Pair.Pinned, space.Rollbacks && allowsRollback
 	}

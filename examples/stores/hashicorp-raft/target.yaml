@@ -25,6 +25,7 @@ events:
   election: ["log:entering.candidate.state", "log:entering.leader.state"]
   catch-up: ["log:copied.to.local.snapshot", "log:installed.remote.snapshot"]
 election-timeout: 1s                  # followers wait for one to two times the flag
+promises: [rolling-upgrades, rollbacks]
 simulate: { server: ., client: ./client, tags: [enable_antithesis_sdk] }
 
 # The client program sends the operations, because it also reports revisions and watches.

@@ -24,4 +24,5 @@ transfer-leadership: PUT /.leader?id={serial}
 remove-member: DELETE /.members?id={serial}
 add-member: PUT /.members?id={serial}
 add-learner: PUT /.members?id={serial}&learner
+promises: [rolling-upgrades, rollbacks]
 simulate: { server: ., client: ./client }

@@ -46,6 +46,9 @@ func (g upgrades) Propose(rng Random) []Candidate {
 	sp := g.space.withUpgrades()
 	for _, t := range order {
 		if s := sp.drawUpgrade(rng, t); s != nil && !g.givenUp(s.Target.Nodes) {
+			if gate := g.opts.Gate; gate != nil && gate.Fit != nil { // the base's client sends the load
+				gate.Fit(s)
+			}
 			return []Candidate{{Scenario: s, Features: []schedule.Feature{t.feature()}}}
 		}
 	}
