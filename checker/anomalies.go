@@ -21,8 +21,9 @@ func (a Anomaly) ID() string {
 
 // The IDs of the anomalies that last after the answer in which a client first noticed them.
 const (
-	MembersDisagree = "durable: members differ"
-	LostWrite       = "linearizable: lost"
+	RetryAppliedTwice = "transactions: retry-applied-twice"
+	MembersDisagree   = "durable: members differ"
+	LostWrite         = "linearizable: lost"
 )
 
 // AnomalyOf returns the anomaly that a check's kind of finding shows. It is false if the kind is not known, as with a check of one's own.

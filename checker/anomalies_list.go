@@ -93,6 +93,11 @@ var anomalies = []Anomaly{
 		"Each request was sent once, so it may take effect once at most.",
 		"raft: twice-in-log; set: duplicated; objects: duplicated; transactions: duplicate-elements",
 	},
+	{
+		"Retried write applied twice", "a write that was sent again with the same client and sequence number took effect more than once",
+		"With exactly-once, every member must recognize a retry. The table of sessions is replicated state, and must survive snapshots, restarts, and leader changes.",
+		"transactions: retry-applied-twice; linearizable: retry-applied-twice; durable: retry-applied-twice",
+	},
 	// Members.
 	{
 		"Members disagree", "members have different data for the same point in the log",

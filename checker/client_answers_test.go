@@ -63,3 +63,26 @@ func TestWhatAViolationRestsOn(t *testing.T) {
 		}
 	}
 }
+
+// A duplicate in a list is only blamed on a retry if that very append was retried after an unknown outcome.
+func TestRetriesAreBlamedForTheirDuplicates(t *testing.T) {
+	const (
+		meta    = `meta client="api: http" promises=(exactly-once)` + "\n"
+		retried = `p0 n1 [1ms 9ms] append list/1 "7 " -> ok by=n2 earlier=((n1 "deadline exceeded" "" true 5ms))` + "\n"
+		once    = `p1 n1 [10ms 11ms] append list/1 "8 " -> ok` + "\n"
+	)
+	for list, want := range map[string]string{"7 8 ": "", "7 7 8 ": "Retried write applied twice", "7 8 8 ": "Write applied twice"} {
+		h := parse(t, meta+retried+once+`p1 n1 [12ms 13ms] get list/1 -> "`+list+`"`)
+		r := Judge(t.Context(), h, []string{"transactions"}, Limits{})[0]
+		var found Anomaly
+		for _, c := range r.Counterexample {
+			if a, _ := AnomalyOf(r.Checker, c.Kind); strings.HasSuffix(a.Title, "twice") {
+				found = a
+			}
+		}
+		blamed := strings.Contains(r.Why, "a retried write was applied twice: op 0")
+		if found.Title != want || (r.Verdict == Pass) != (want == "") || blamed != (found.ID() == RetryAppliedTwice) {
+			t.Errorf("%q: got %q, want %q: %s", list, found.Title, want, r.Why)
+		}
+	}
+}

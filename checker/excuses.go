@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/internal/client"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
 )
 
@@ -94,12 +95,27 @@ func (j *judging) qualify(ctx context.Context, results []Result) error {
 		}
 	})
 	for _, c := range all {
-		client.Qualify(ctx, c, j.stream.Outline, keys[client.KeyOf(c)].ops, j.lim)
+		ops := keys[client.KeyOf(c)].ops
+		_, showsRetries := AnomalyOf(c.Finding.Check, broken.RetryAppliedTwice)
+		blamed := showsRetries && client.BlameRetry(c, ops)
+		if !blamed {
+			client.Qualify(ctx, c, j.stream.Outline, ops, j.lim)
+		}
 	}
 	for i := range results {
+		keepOneRetry(&results[i])
 		if r := &results[i]; len(r.Counterexample) > 0 && r.Counterexample[0].Finding.RestsOn != nil {
 			r.Why += fmt.Sprintf("; but see %s of the target file", strings.Join(r.Counterexample[0].Finding.RestsOn, " and "))
 		}
 	}
 	return err
+}
+
+// keepOneRetry leaves a result with the first of its counterexamples that blame a retry, and lets that one explain the verdict.
+func keepOneRetry(r *Result) {
+	blamesRetry := func(c Counterexample) bool { return c.Kind == broken.RetryAppliedTwice }
+	if i := slices.IndexFunc(r.Counterexample, blamesRetry); i >= 0 {
+		first := r.Counterexample[i]
+		r.Counterexample, r.Why = slices.Insert(slices.DeleteFunc(r.Counterexample, blamesRetry), 0, first), first.Why
+	}
 }

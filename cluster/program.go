@@ -12,6 +12,7 @@ const (
 	AskSetup     = "setup"
 	AskStatus    = "status"
 	AskLocalRead = "local-read"
+	AskReadList  = "read-list"
 	AskWatch     = "watch"
 	AskRemove    = "remove-member"
 	AskAdd       = "add-member"

@@ -128,6 +128,7 @@ func loadAndBreak(ctx context.Context, run *live.Run, kind load.Kind) {
 		run.Reigns.Describe(m)
 		run.DescribeLimits(m)
 	})
+	run.CoverRetries()
 	run.FinishedAt.Store(int64(end))
 }
 

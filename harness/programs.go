@@ -61,6 +61,9 @@ func useClientProgram(ctx context.Context, run *live.Run, programs *clients.Pool
 	run.PresentKey, run.Routed = tried.PresentKey, tried.Route.Reads || tried.Route.Writes
 	run.Sharded = tried.Route.Owner != nil
 	run.Rec.UpdateMeta(func(m *history.Meta) { m.Notes = tried.Notes })
+	run.Rec.UpdateMeta(func(m *history.Meta) { run.ExactlyOnce = m.Promises(history.ExactlyOnce) })
+	run.RetriesWrites = run.ExactlyOnce && (builtIn != nil || programs.Program.NumbersWrites())
+	tried.Route.Retries = run.RetriesWrites
 	finder := leaders.NewFinder(tried.Route)
 	if c.Leaderless && tried.Route.OneWriter {
 		c.Serving = finder.Leader
@@ -98,7 +101,7 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 	if program.Level != program.Best {
 		store.DialLoad = programs.Dial
 	}
-	keepKeysApart(run, program.BuiltIn)
+	keepKeysApart(run, programs)
 	store.Dial, store.DialLoad = run.View.Dial(store.Dial), run.View.Dial(store.DialLoad)
 	tried, err := trial.Run(ctx, store)
 	if failed, ok := errors.AsType[*cluster.EnvironmentError](err); ok && c.Collect != nil {
@@ -113,8 +116,9 @@ func try(ctx context.Context, run *live.Run, programs *clients.Pool, waiting fun
 }
 
 // keepKeysApart gives a run a key prefix of its own, because a target file's command may start a store on existing data, or lead to one
-// that runs elsewhere. A simulated store can do neither. builtIn may be nil.
-func keepKeysApart(run *live.Run, builtIn *described.Clients) {
+// that runs elsewhere. A simulated store can do neither.
+func keepKeysApart(run *live.Run, programs *clients.Pool) {
+	builtIn := programs.Program.BuiltIn
 	hasNumbersAsKeys := builtIn != nil && builtIn.API.Is(described.Maelstrom)
 	sendsRawCalls := builtIn != nil && builtIn.API.Is(described.GRPC) && len(run.Choices.Program) > 0 // any field may be a key
 	if run.Choices.Simulated || hasNumbersAsKeys || sendsRawCalls {
@@ -123,11 +127,8 @@ func keepKeysApart(run *live.Run, builtIn *described.Clients) {
 	if run.View.Prefix == "" {
 		run.View.Prefix = keyprefix.NewShort()
 	}
-	if builtIn == nil {
-		return
-	}
-	builtIn.ShareStore()
-	if run.Cluster.Prefix != "" { // trying slashes crashes some stores
+	programs.ShareStore()
+	if builtIn != nil && run.Cluster.Prefix != "" { // trying slashes crashes some stores
 		builtIn.UsePlainKeys()
 	}
 }

@@ -1,6 +1,10 @@
 package history
 
-import "strconv"
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+)
 
 // Lines that Whitewater exchanges with client programs (docs/CLIENTS.md). They have the JSON of stored histories, without
 // what only Whitewater knows: process, node, and times.
@@ -10,6 +14,12 @@ func AppendRequest(b []byte, id int, r Request) []byte {
 	b = strconv.AppendInt(append(b, `{"index":`...), int64(id), 10)
 	b = appendRequest(append(b, `,"type":"invoke",`...), &r)
 	return append(b, "}\n"...)
+}
+
+// AppendNumberedRequest is AppendRequest for a write with the numbers by which a store recognizes a retry.
+func AppendNumberedRequest(b []byte, id int, r Request, client, sequence int64) []byte {
+	b = bytes.TrimSuffix(AppendRequest(b, id, r), []byte("}\n"))
+	return fmt.Appendf(b, `,"client":%d,"sequence":%d}`+"\n", client, sequence)
 }
 
 // DecodeRequest reads the line of AppendRequest.
@@ -131,7 +141,7 @@ func (s *jsonScanner) answered() (id int, outcome Outcome) {
 // repeated skips a member that belongs to the request.
 func (s *jsonScanner) repeated(name []byte) {
 	switch string(name) {
-	case "index", "type", "process", "node", "time", "f":
+	case "index", "type", "process", "node", "time", "f", "client", "sequence":
 	default:
 		if requestFields.member(name) == nil {
 			s.failUnknown("unknown field %q in a response", name)

@@ -22,10 +22,15 @@ const (
 	RollingUpgrades = "rolling-upgrades"
 	// Rollbacks adds the way back to RollingUpgrades: the older build also reads the newer one's data.
 	Rollbacks = "rollbacks"
+	// ExactlyOnce says that a write takes effect once at most, however often it is sent with the same client and sequence number.
+	ExactlyOnce = "exactly-once"
 )
 
-// Promises lists them.
-var Promises = []string{SurvivesPOSIX, StableLeader, TimelyChanges, Backups, CleanupWhenFull, RollingUpgrades, Rollbacks}
+// EtcdPromises lists those that etcd makes.
+var EtcdPromises = []string{SurvivesPOSIX, StableLeader, TimelyChanges, Backups, CleanupWhenFull, RollingUpgrades, Rollbacks}
+
+// Promises lists all of them.
+var Promises = append(slices.Clip(EtcdPromises), ExactlyOnce)
 
 // SessionGuarantees promises monotonic reads and read-your-writes. It isn't among Promises, because it belongs to one level of a store.
 const SessionGuarantees = "session-guarantees"
@@ -33,5 +38,8 @@ const SessionGuarantees = "session-guarantees"
 // Promises reports whether the store has made a promise. Histories of earlier releases and of existing clusters have no list of them, and
 // only etcd was held to any there.
 func (m *Meta) Promises(promise string) bool {
-	return slices.Contains(m.Promised, promise) || len(m.Promised) == 0 && m.HasTrait(traits.EtcdServer)
+	if len(m.Promised) == 0 && m.HasTrait(traits.EtcdServer) {
+		return slices.Contains(EtcdPromises, promise)
+	}
+	return slices.Contains(m.Promised, promise)
 }

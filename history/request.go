@@ -1,6 +1,9 @@
 package history
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Kind is what a request asks for.
 type Kind uint8
@@ -150,15 +153,31 @@ type Said struct {
 	Answer string `json:"answer,omitempty"`
 	// Rule is the part of a target file by which the last answer was definite: "not-leader in line 7"; "" = the answer itself shows that.
 	Rule string `json:"rule,omitempty"`
-	// Earlier are the attempts before the last one, in their order. A write is only sent again if its attempt has failed.
+	// Earlier are the attempts before the last one, in their order. A write is only sent again if its attempt has failed, or if the store
+	// promises ExactlyOnce.
 	Earlier []Attempt `json:"earlier,omitempty"`
 	// Ambiguous is set if the last response may or may not mean that the request was served. The result then has the likelier reading.
 	Ambiguous *Ambiguity `json:"ambiguous,omitempty"`
 }
 
-// Attempt is a request that a member didn't serve, and that was then taken to another one.
+// Attempt is a request that didn't succeed, and that was then sent again.
 type Attempt struct {
 	Node  NodeID `json:"node"`
 	Error string `json:"error"`
 	Rule  string `json:"rule,omitempty"` // as in Said
+	// Unknown says that it is a write that may have taken effect. Waited is then how long its client waited for a response.
+	Unknown bool          `json:"unknown,omitempty"`
+	Waited  time.Duration `json:"waited,omitempty"`
+}
+
+// FirstUnknown returns the first attempt of a write that was retried although it may have taken effect, or nil if that never happened.
+func (r *Result) FirstUnknown() *Attempt {
+	if r.Said == nil {
+		return nil
+	}
+	i := slices.IndexFunc(r.Said.Earlier, func(a Attempt) bool { return a.Unknown })
+	if i < 0 {
+		return nil
+	}
+	return &r.Said.Earlier[i]
 }

@@ -45,7 +45,7 @@ p4 n1 [54ms 55ms] leader chair -> ok (chair/4d again create=15 mod=16 version=2 
 p4 n1 [55ms 56ms] append x "7 " lease=9 -> ok prev=(x "6 " mod=2) rev=17
 p5 n1 [55ms 2s] txn then {append x ""; get x} -> unknown deadline exceeded
 p9 n3 [56ms 57ms probe] get x -> 4 mod=12 rev=12
-p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked by=n2 answer="200 ok" rule="read.ok in line 5" earlier=((n1 "503 not leader" "not-leader in line 7")) ambiguous=(ok 7 "read: { ok: 200 }" "doubtful: ok")
+p6 n1 [58ms 59ms] range a b user=u1:secret sort=value no-order max-mod=9 min-create=2 -> ok unasked by=n2 answer="200 ok" rule="read.ok in line 5" earlier=((n1 "503 not leader" "not-leader in line 7" false 0s) (n3 "deadline exceeded" "" true 2s)) ambiguous=(ok 7 "read: { ok: 200 }" "doubtful: ok")
 p6 n1 [60ms 61ms] delete a no-prev -> ok
 p6 n1 [62ms 63ms] step pause 5ms -> ok
 p6 n1 [64ms 65ms] cas x 4 5 -> lost cas_aborted

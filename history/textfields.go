@@ -214,7 +214,7 @@ func (s *scanner) parenthesized(v reflect.Value) {
 		v.Set(reflect.New(v.Type().Elem()))
 	}
 	for _, part := range parts(v) {
-		if _, isFlag := part.(*bool); isFlag && s.ahead(")") { // earlier releases wrote a Usage without its last field
+		if _, isFlag := part.(*bool); isFlag && s.ahead(")") { // earlier releases wrote a Usage and an Attempt without their last fields
 			break
 		}
 		s.value(part)

@@ -24,7 +24,7 @@ func huntingTable(h *Hunting) object {
 	list := func(to *[]string, what string) value { return optional{wordList{to, what, nil}, len(*to) > 0} }
 	return object{
 		{"weight", "relative priority of the scenario in a hunt; default: 1", optional{ratio(&h.Weight), h.Weight > 0}},
-		{"needs", "what the scenario requires: faults, presets of the store, `simulation`, `power-cuts`, `disks`, `target-file`, or `posix`", list(&h.Needs, "need")},
+		{"needs", "what the scenario requires: faults, presets of the store, `simulation`, `power-cuts`, `disks`, `target-file`, `posix`, or `exactly-once`", list(&h.Needs, "need")},
 		{"presets", "presets that the scenario gets if the store has them (docs/STORES.md#presets)", list(&h.Presets, "preset")},
 		{"requests", "which requests clients send: given = the file's own; drawn = random ones; added = both; one-kind = a single kind until the first fault; all-kinds = nearly all kinds from one workload; crowd = nearly all kinds from four workloads",
 			choice{&h.Requests, []string{"given", "drawn", "added", "one-kind", "all-kinds", "crowd"}}},

@@ -18,6 +18,8 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/stores/described"
+	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
@@ -139,7 +141,31 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 		return c.builtIn.Do(ctx, r)
 	}
 	r.Step = false // it only concerns the figures
+	switch {
+	case r.Kind == history.Get && described.IsList(r.Key) && c.pool.Program.SeparatesLists():
+		return c.sendRead(ctx, r, cluster.AskReadList)
+	case !r.ReadOnly() && c.pool.Program.NumbersWrites():
+		return c.sendNumbered(ctx, r)
+	}
 	return c.send(ctx, r, func(id int) []byte { return history.AppendRequest(nil, id, r) })
+}
+
+// sendRead sends a read under another name.
+func (c *client) sendRead(ctx context.Context, r history.Request, name string) history.Result {
+	return c.send(ctx, r, func(id int) []byte {
+		line, _ := json.Marshal(map[string]any{"index": id, "type": "invoke", "f": name, "key": r.Key}) // it can't fail
+		return append(line, '\n')
+	})
+}
+
+// sendNumbered sends a write with the client and sequence number that all of its attempts have.
+func (c *client) sendNumbered(ctx context.Context, r history.Request) history.Result {
+	op := leaders.Identify(ctx, c.pool.sessions.Take)
+	result := c.send(ctx, r, func(id int) []byte { return history.AppendNumberedRequest(nil, id, r, op.Client, op.Sequence) })
+	if result.Outcome == history.OK {
+		c.pool.sessions.Release(op)
+	}
+	return result
 }
 
 // send writes the line that encode returns, and waits for the answer to the request.

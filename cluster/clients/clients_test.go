@@ -30,6 +30,10 @@ func TestMain(m *testing.M) {
 		program.Main(capable())
 		return
 	}
+	if manner == "sessions" {
+		program.Main(withSessions())
+		return
+	}
 	if manner == "rude" {
 		fmt.Println("Hello!")
 		return

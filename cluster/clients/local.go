@@ -2,7 +2,6 @@ package clients
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
@@ -24,8 +23,5 @@ func (l local) Do(ctx context.Context, r history.Request) history.Result {
 	if l.builtIn != nil {
 		return l.builtIn.Do(described.Locally(ctx), r)
 	}
-	return l.send(ctx, r, func(id int) []byte {
-		line, _ := json.Marshal(map[string]any{"index": id, "type": "invoke", "f": cluster.AskLocalRead, "key": r.Key}) // it can't fail
-		return append(line, '\n')
-	})
+	return l.sendRead(ctx, r, cluster.AskLocalRead)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 )
 
 // Pool is all processes of one client program in a run. Each is a client of one member.
@@ -27,6 +28,7 @@ type Pool struct {
 
 	idle     idle
 	watchers watchers
+	sessions leaders.Sessions
 
 	mu     sync.Mutex
 	token  string // of the family of all processes that the programs start; "" = none was started yet
@@ -38,6 +40,14 @@ type Pool struct {
 	goneAt time.Duration // see history.Meta.ClientGoneAt
 
 	warnings []string
+}
+
+// ShareStore prepares the clients for a store that others have used, so that it takes none of their writes for a duplicate.
+func (p *Pool) ShareStore() {
+	p.sessions.StartAtRandom()
+	if builtIn := p.Program.BuiltIn; builtIn != nil {
+		builtIn.ShareStore()
+	}
 }
 
 // Dial starts the program for one member, to use the store as the load does.

@@ -56,11 +56,19 @@ type Program struct {
 	exitTimeout time.Duration // replaces the constant when a client is closed, for tests of programs that never exit
 }
 
+// SeparatesLists reports whether the client has a request of its own to read a list, so that its other reads can't.
+func (p *Program) SeparatesLists() bool {
+	return p.BuiltIn != nil || slices.Contains(p.Supports, cluster.AskReadList)
+}
+
+// NumbersWrites reports whether the program has offered to pass on a client and a sequence number with each write.
+func (p *Program) NumbersWrites() bool { return slices.Contains(p.Supports, history.ExactlyOnce) }
+
 // offer is a program's first line: what it supports.
 type offer struct {
 	Type    string `json:"type"` // "ready"
 	Version int    `json:"version"`
-	// Supports are the requests that the program can send, as history.Kind.Function names them, possibly "prev", and those
+	// Supports are the requests that the program can send, as history.Kind.Function names them, possibly "prev" and "exactly-once", and those
 	// that aren't operations, such as cluster.AskStatus.
 	Supports []string `json:"supports"`
 	// Concurrent says that the program starts on each request at once, even if others are still open.

@@ -105,7 +105,8 @@ func Gaps(store *target.Store) (gaps []Gap) {
 	}
 	unpromised := slices.DeleteFunc(slices.Clone(history.Promises), func(promise string) bool {
 		onlyWithAPI := promise == history.Backups || promise == history.CleanupWhenFull
-		return slices.Contains(store.Promises, promise) || onlyWithAPI && store.API == ""
+		onlyWithoutAPI := !slices.Contains(history.EtcdPromises, promise)
+		return slices.Contains(store.Promises, promise) || onlyWithAPI && store.API == "" || onlyWithoutAPI && store.API != ""
 	})
 	var report *described.Report // nil = the file describes no status
 	if store.Described != nil && store.Described.Calls[described.Status] != nil {

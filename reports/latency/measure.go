@@ -137,7 +137,7 @@ func (m *Meter) Add(piece *history.Piece) {
 			continue
 		}
 		t := timing{
-			due: op.Due, call: op.Call, ret: op.Return, node: op.Answerer(),
+			due: op.Due, call: op.Call, ret: op.Return, node: waitedFor(op),
 			class: class{op.Request.Kind, op.Conflicted()}, outcome: op.Result.Outcome, stage: op.Stage, workload: op.Workload,
 		}
 		for _, p := range m.all {

@@ -43,6 +43,15 @@ func memberOf(node history.NodeID, r *Recording) Member {
 	return Member{Node: node, Sent: r.Count(Filter{Outcomes: Every}), Quiet: shareOf(Quiet), Faulty: shareOf(Faulty)}
 }
 
+// waitedFor returns the member among whose operations one counts. The latency of a retried write is due to the member that left its outcome
+// unknown, and not to the one that answered in the end.
+func waitedFor(op *history.Op) history.NodeID {
+	if first := op.Result.FirstUnknown(); first != nil {
+		return first.Node
+	}
+	return op.Answerer()
+}
+
 // Refusers returns the members that refused a connection before an operation's last attempt. Each counts once, however often it was tried.
 // A member that answers with a redirect or with "not the leader" works as designed, so that attempt is neither a success nor an error.
 func Refusers(op *history.Op) (nodes []history.NodeID) {
@@ -50,7 +59,7 @@ func Refusers(op *history.Op) (nodes []history.NodeID) {
 		return nil
 	}
 	for _, a := range op.Result.Said.Earlier {
-		counted := slices.Contains(nodes, a.Node) || a.Node == op.Answerer() && op.Result.Outcome != history.OK
+		counted := slices.Contains(nodes, a.Node) || a.Node == waitedFor(op) && op.Result.Outcome != history.OK
 		if history.NoConnection(a.Error) && !counted {
 			nodes = append(nodes, a.Node)
 		}

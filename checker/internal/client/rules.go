@@ -36,7 +36,9 @@ func Qualify(ctx context.Context, c *verdict.Counterexample, outline *history.Hi
 			"without knowing the outcome, it may be correct, and the response belongs in the doubtful list", rests, strings.Join(rules, " and "), key.answerBy(rules, c.Ops)))
 	}
 	for i := range c.Ops {
-		if attempts := refusalsOf(&c.Ops[i]); len(attempts) > 0 {
+		if c.Ops[i].Result.FirstUnknown() != nil {
+			notes = append(notes, retryNote(&c.Ops[i])+", so the store may have applied it twice")
+		} else if attempts := refusalsOf(&c.Ops[i]); len(attempts) > 0 {
 			last := attempts[len(attempts)-1]
 			notes = append(notes, fmt.Sprintf("op %d was retried after %s had responded with %q", c.Ops[i].ID, last.Node, last.Error))
 		}
@@ -44,9 +46,10 @@ func Qualify(ctx context.Context, c *verdict.Counterexample, outline *history.Hi
 	c.Notes = append(notes, c.Notes...)
 }
 
-// refusalsOf returns the earlier attempts of a write that have reached a member.
+// refusalsOf returns the earlier attempts of a write that have reached a member. A write with a session has none that could take effect
+// beside the others.
 func refusalsOf(op *history.Op) []history.Attempt {
-	if op.Result.Said == nil || op.Request.ReadOnly() {
+	if op.Result.Said == nil || op.Request.ReadOnly() || op.Result.FirstUnknown() != nil {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(op.Result.Said.Earlier), func(a history.Attempt) bool { return history.NotSent(a.Error) })

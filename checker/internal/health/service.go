@@ -37,11 +37,15 @@ const (
 
 // add takes the next operation in the order of calls.
 func (s *service) add(op *history.Op) {
+	retried := op.Result.FirstUnknown()
+	if retried != nil { // a retry must neither hide the failure of the first attempt, nor make its client look more patient
+		s.addFailure(op, retried, retried.Waited)
+	}
 	switch {
 	case op.Request.Local(), op.Result.Aborted: // a member may answer these alone
 	case op.Result.Outcome == history.OK, history.Unfamiliar(op.Result.Error): // the store has served it, or may have
 		s.returns.Add(op.Return)
-	default:
+	case retried == nil:
 		s.addFailures(op)
 	}
 }
@@ -52,21 +56,24 @@ func (s *service) addFailures(op *history.Op) {
 	if op.Result.Said != nil {
 		attempts = append(attempts, op.Result.Said.Earlier...)
 	}
-	for _, a := range attempts {
-		node := a.Node
-		if s.ofMember || strings.Contains(string(node), " or ") {
-			node = op.Node
-		}
-		if deservedService(op, a.Error) && !s.sampled(node, op.Call) {
-			s.failures = append(s.failures, failure{op.ID, node, op.Call, max(op.Call, op.Return), a.Error != history.DeadlineExceeded})
-		}
+	for i := range attempts {
+		s.addFailure(op, &attempts[i], op.Return-op.Call)
+	}
+}
+
+func (s *service) addFailure(op *history.Op, a *history.Attempt, waited time.Duration) {
+	node := a.Node
+	if s.ofMember || strings.Contains(string(node), " or ") {
+		node = op.Node
+	}
+	if deservedService(&op.Request, a.Error, waited) && !s.sampled(node, op.Call) {
+		s.failures = append(s.failures, failure{op.ID, node, op.Call, max(op.Call, op.Return), a.Error != history.DeadlineExceeded})
 	}
 }
 
 // deservedService reports whether a request that failed was sent, was waited for, and is of a kind that a store has no reason to refuse.
-func deservedService(op *history.Op, reason string) bool {
-	req := &op.Request
-	impatient := (reason == history.DeadlineExceeded || reason == history.Cancelled) && op.Return-op.Call < leastPatience*9/10
+func deservedService(req *history.Request, reason string, waited time.Duration) bool {
+	impatient := (reason == history.DeadlineExceeded || reason == history.Cancelled) && waited < leastPatience*9/10
 	reached := !history.NotSent(reason) && reason != history.ConnectionLimit
 	return req.Kind.OnKeys() && req.User == "" && req.Lease == 0 && req.Revision == 0 && !impatient && reached
 }

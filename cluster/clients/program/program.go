@@ -25,6 +25,13 @@ type Client struct {
 	Delete func(ctx context.Context, t Target, key string) (Result, error)
 	// CAS writes a key if it exists and has the expected value, and then sets Swapped. A key with another value is not an error.
 	CAS func(ctx context.Context, t Target, key, expected, value string) (Result, error)
+	// Append adds an element to the end of a list, which is empty at first. An element is a number, and lists have keys of their own.
+	Append func(ctx context.Context, t Target, key, element string) (Result, error)
+	// GetList reads a list, and sets List. Set both Append and GetList, or neither.
+	GetList func(ctx context.Context, t Target, key string) (Result, error)
+	// ExactlyOnce says that Put, Delete, CAS, and Append send the numbers of SessionOf to the store. If the target file promises exactly-once,
+	// a write with an unknown outcome is then retried with the same numbers, at any member.
+	ExactlyOnce bool
 	// GetLocal reads a key from the member's own state, without asking the leader. Whitewater calls it at the end of a run, to find a
 	// follower with wrong data.
 	GetLocal func(ctx context.Context, t Target, key string) (Result, error)
@@ -78,6 +85,20 @@ type Target struct {
 	Timeout time.Duration `json:"-"`
 }
 
+// Session has the numbers by which a store recognizes a write that it has seen before.
+type Session struct {
+	Client   int64 // sends one write at a time
+	Sequence int64 // counts that client's writes, from 1
+}
+
+type sessionKey struct{}
+
+// SessionOf returns the numbers of the write that has this context. They are zero unless Client.ExactlyOnce is set.
+func SessionOf(ctx context.Context) Session {
+	session, _ := ctx.Value(sessionKey{}).(Session)
+	return session
+}
+
 // TLSFiles are the paths of PEM files. An empty path means the system's authorities, or no client certificate.
 type TLSFiles struct {
 	CA   string `json:"cacert"`
@@ -94,6 +115,9 @@ type Result struct {
 	Swapped bool   // CAS wrote the key
 	Aborted bool   // a CAS by version wrote nothing, which doesn't show that the key has another value
 
+	// List has the elements that GetList has read, in order.
+	List []string
+
 	// Revision is for stores that number their changes: the number of a write, or of the store's last change when it answered anything else.
 	// Modified is the number of the last change of the key that was read. Both are optional. A CAS that didn't swap may only set Revision if
 	// it also sets the other fields as Get does.
@@ -104,7 +128,7 @@ type Result struct {
 	By string
 }
 
-// Event is a change of a key.
+// Event is a change of a key. The value of a list is all of its elements, each followed by a space.
 type Event struct {
 	Key, Value string
 	Deleted    bool

@@ -117,6 +117,11 @@ func TestBadInput(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", input, err, want)
 		}
 	}
+	half := testClient()
+	half.GetList = half.Get
+	if err := Serve(strings.NewReader(""), io.Discard, half); err == nil {
+		t.Error("a client with GetList but without Append was accepted")
+	}
 	if err := Serve(strings.NewReader(""), io.Discard, Client{}); err == nil {
 		t.Error("a client without Get and Put was accepted")
 	}

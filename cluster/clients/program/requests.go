@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // request is a line that Whitewater writes after the target.
@@ -19,6 +20,8 @@ type request struct {
 	Prefix    string          `json:"prefix"`
 	From      int64           `json:"from"`
 	Member    Member          `json:"member"`
+	Client    int64           `json:"client"`
+	Sequence  int64           `json:"sequence"`
 
 	// These options of etcd's API change what an operation means, so it is refused with any of them.
 	End     string          `json:"end"`
@@ -30,10 +33,14 @@ type request struct {
 // maintain is what the names of maintenance requests begin with.
 const maintain = "maintain:"
 
+// exactlyOnce is listed among the requests that a client supports, but isn't one.
+const exactlyOnce = "exactly-once"
+
 // supports returns the names of the requests that the client has functions for.
 func (c Client) supports() (names []string) {
 	for name, has := range map[string]bool{
 		"read": c.Get != nil, "write": c.Put != nil, "delete": c.Delete != nil, "cas": c.CAS != nil, "local-read": c.GetLocal != nil,
+		"append": c.Append != nil, "read-list": c.GetList != nil, exactlyOnce: c.ExactlyOnce,
 		"watch": c.Watch != nil, "ready": c.Ready != nil, "setup": c.Setup != nil, "status": c.Status != nil,
 		"remove-member": c.RemoveMember != nil, "add-member": c.AddMember != nil, "transfer-leadership": c.TransferLeadership != nil,
 	} {
@@ -51,12 +58,12 @@ func (c Client) supports() (names []string) {
 // do calls the function for a request, and returns the fields of the answer.
 func (s *server) do(ctx context.Context, r request) (line, error) {
 	c, t := s.client, s.target
-	if !slices.Contains(s.supports, r.F) {
+	if !slices.Contains(s.supports, r.F) || r.F == exactlyOnce {
 		return nil, Failed(fmt.Errorf("not sent: the client doesn't support %q", r.F))
 	}
 	switch r.F {
-	case "read", "local-read", "write", "delete", "cas":
-		return s.operate(ctx, r)
+	case "read", "local-read", "read-list", "write", "delete", "cas", "append":
+		return s.operate(context.WithValue(ctx, sessionKey{}, Session{r.Client, r.Sequence}), r)
 	case "watch":
 		return nil, c.Watch(ctx, t, r.Prefix, r.From, func(e Event) { s.write(r.Index, "event", e.line()) })
 	case "ready":
@@ -104,6 +111,17 @@ func (s *server) operate(ctx context.Context, r request) (line, error) {
 		}
 		res, err := c.CAS(ctx, t, r.Key, values[0], values[1])
 		return res.ofCAS(r.Key), err
+	case "append":
+		var element string
+		if err := r.decodeValue(&element); err != nil {
+			return nil, err
+		}
+		res, err := c.Append(ctx, t, r.Key, strings.TrimSuffix(element, " "))
+		return res.with(line{}), err
+	case "read-list":
+		res, err := c.GetList(ctx, t, r.Key)
+		res.Found, res.Value = len(res.List) > 0, strings.Join(res.List, " ")+" "
+		return res.with(res.pair()), err
 	case "local-read":
 		res, err := c.GetLocal(ctx, t, r.Key)
 		return res.with(res.pair()), err

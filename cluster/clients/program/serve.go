@@ -24,6 +24,9 @@ func Serve(in io.Reader, out io.Writer, c Client) error {
 	if c.Get == nil || c.Put == nil {
 		return errors.New("program.Client needs Get and Put")
 	}
+	if (c.Append == nil) != (c.GetList == nil) {
+		return errors.New("program.Client needs both Append and GetList, or neither")
+	}
 	s := &server{client: c, supports: c.supports(), out: json.NewEncoder(out), watches: map[int]context.CancelFunc{}}
 	if err := s.out.Encode(line{"type": "ready", "version": 1, "supports": s.supports, "concurrent": true}); err != nil {
 		return err

@@ -6,7 +6,9 @@ import "hash/crc32"
 type command struct {
 	Name, Key, Value string
 	Expect           *string
-	Delete           bool `json:",omitempty"`
+	Delete           bool    `json:",omitempty"`
+	Append           bool    `json:",omitempty"`
+	Session          session `json:",omitzero"`
 }
 
 // change is what a command has done. Revisions number the changes, from 1 on.
@@ -39,6 +41,9 @@ func (d *data) do(c command, careless bool) result {
 	r := d.get(c.Key)
 	if r.Last == nil && (c.Delete || c.Expect != nil) || c.Expect != nil && r.Last.Value != *c.Expect {
 		return r
+	}
+	if c.Append && r.Last != nil {
+		c.Value = r.Last.Value + " " + c.Value
 	}
 	if careless && c.Expect != nil {
 		c.Value = *c.Expect

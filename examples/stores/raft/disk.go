@@ -64,7 +64,7 @@ func syncFolder(path string) error {
 
 func (s *store) remember(line saved) error {
 	if line.Snapshot != nil {
-		if err := errors.Join(s.log.ApplySnapshot(line.Snapshot), s.restore(line.Snapshot)); err != nil {
+		if err := errors.Join(s.log.ApplySnapshot(line.Snapshot), s.restoreWithSessions(line.Snapshot)); err != nil {
 			return err
 		}
 	}
@@ -125,6 +125,9 @@ func (s *store) snapshot() error {
 	}
 	changes, err := json.Marshal(s.data.changes)
 	if err != nil {
+		return err
+	}
+	if changes, err = s.appendSessions(changes); err != nil {
 		return err
 	}
 	line := saved{State: s.state} // s.log.InitialState takes no lock, so it would race with raft

@@ -21,6 +21,7 @@ const answerTimeout = 2 * time.Second
 //	GET /KEY[?local]                 a local read doesn't ask the leader
 //	PUT /KEY                         compares first if there is a header If-Value
 //	DELETE /KEY
+//	POST /KEY                        appends to a list; sessions.go says how to retry any of these writes
 //	GET /.watch?from=N&prefix=TEXT   changes, a line each
 //	GET /.status
 //	GET /.leader                     succeeds at the leader
@@ -55,6 +56,7 @@ func (s *store) serveKey(ctx context.Context, w http.ResponseWriter, r *http.Req
 	if expected := r.Header.Values("If-Value"); len(expected) > 0 {
 		c.Expect = &expected[0]
 	}
+	c.Append, c.Session = r.Method == http.MethodPost, sessionOf(r)
 	var res result
 	if r.Method == http.MethodGet {
 		res, err = s.get(ctx, c.Key, r.URL.Query().Has("local"))

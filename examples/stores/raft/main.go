@@ -16,6 +16,11 @@
 //	gives-up         a member stops sending to a peer that it hasn't reached for 40 s
 //	no-rejoin        a member that was removed can't be added again
 //	keeps-logs       a member doesn't close the file of its log when a snapshot replaces it
+//
+// Two more bugs need the target file sessions.yaml:
+//
+//	snapshot-forgets-sessions   a snapshot lacks the table of sessions
+//	failover-forgets-sessions   the table of sessions only lasts for one term
 package main
 
 import (

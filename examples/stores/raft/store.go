@@ -44,6 +44,8 @@ type store struct {
 	writes  map[string]chan result // writes of this member's clients, until they are carried out
 	reads   map[string]chan uint64 // reads, until the leader has said which entry they must wait for
 	changed chan struct{}          // closed when an entry is applied
+
+	sessions sessions // only run uses them
 }
 
 var errNotSent = errors.New("there is no leader")
@@ -142,7 +144,7 @@ func (s *store) apply(ready raft.Ready) error {
 		if len(entry.GetData()) == 0 || json.Unmarshal(entry.GetData(), &c) != nil {
 			continue // a new leader's first entry is empty
 		}
-		done := s.data.do(c, careless)
+		done := s.doOnce(c, entry.GetTerm(), careless)
 		if waiting := s.writes[c.Name]; waiting != nil {
 			waiting <- done
 			delete(s.writes, c.Name)

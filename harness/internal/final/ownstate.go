@@ -22,7 +22,7 @@ func (f *reading) readOwnStates(ctx context.Context) {
 		return
 	}
 	all := f.writtenKeys()
-	keys := slices.DeleteFunc(slices.Clone(all), func(key string) bool { return described.IsList(key) && f.Client.BuiltIn != nil })
+	keys := slices.DeleteFunc(slices.Clone(all), func(key string) bool { return described.IsList(key) && f.Client.SeparatesLists() })
 	unread := history.Coverage{Check: "durable", Name: "replica-keys", Needed: max(1, len(all)), Got: len(keys), Optional: true}
 	switch {
 	case len(keys) < len(all):

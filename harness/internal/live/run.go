@@ -64,6 +64,7 @@ type Run struct {
 	Acknowledged atomic.Int64
 	// UnmeasuredRetries counts the requests of the preload and of the final reads that were sent again.
 	UnmeasuredRetries atomic.Int64
+	answeredRetries   atomic.Int64 // writes of the load that succeeded after an attempt with an unknown outcome
 	// Interrupted says that the user waits for the run to end, so it isn't extended for more evidence.
 	Interrupted atomic.Bool
 
@@ -86,6 +87,8 @@ type Access struct {
 	PresentKey     string
 	LeaderReads    bool // only the leader serves reads
 	NoTransactions bool // the load's clients can't send them, so a preload has plain writes
+	// ExactlyOnce says that the store has made that promise, and RetriesWrites that its client can also retry a write.
+	ExactlyOnce, RetriesWrites bool
 
 	Connections *connpool.Pool // of the built-in clients
 	// ConnectionPerRequest says that each open request may need its own connection, and Routed that all of them may go to one member.

@@ -97,6 +97,9 @@ func (l *listed) sendAs(ctx context.Context, c listedClient) int {
 			awaitClosed(ctx, l.watch(w), l.Plan.Timeout)
 		case line.Request.Kind == history.Pause:
 			_ = l.Until(ctx, l.Rec.Now()+min(time.Duration(line.Request.Wait), l.End-l.Rec.Now()))
+		case l.Retries(&line.Request):
+			l.Limiter.Wait(ctx)
+			c.senders[line.Node].DoExactlyOnce(requests, history.Load, l.Rec.Now(), &line.Request)
 		default:
 			l.Limiter.Wait(ctx)
 			c.senders[line.Node].Now(requests, history.Load, line.Request)

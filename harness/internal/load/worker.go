@@ -112,9 +112,12 @@ func (w *worker) load(due time.Duration, request history.Request) {
 	if due < w.run.LoadStart {
 		stage = history.Warmup
 	}
-	if awaitsCandidate(req) {
+	switch {
+	case awaitsCandidate(req):
 		w.doUntilEnd(ctx, stage, due, req)
-	} else {
+	case w.run.Retries(req) && !req.Step: // the steps of an operation share one time limit
+		w.DoExactlyOnce(w.limits.parent, stage, due, req)
+	default:
 		w.Do(ctx, stage, due, req)
 	}
 	w.trackLease()

@@ -43,7 +43,7 @@ func Start(load context.Context, stop context.CancelCauseFunc, run *live.Run, cf
 	m := &monitor{rec: run.Rec, progress: cfg.Progress, write: cfg.journal(run.Folder), news: certifying.news(), onNews: early.review}
 	m.observers = []observer{view.observe, early.observe, watchShortage(run), watchRoom(memory), watchRoom(disk)}
 	if s.Abort.Claims {
-		m.observers = append(m.observers, newClaimWatch(cfg.Claims, run.Plan.Timeout).observe)
+		m.observers = append(m.observers, newClaimWatch(cfg.Claims, run.LongestOperation()).observe)
 	} else if certifying == nil {
 		m.count, m.recycles = view.count, cfg.Live == nil
 	}

@@ -46,6 +46,7 @@ var (
 	_ func(io.Reader, io.Writer, program.Client) error                   = program.Serve
 	_ func(error) error                                                  = program.Failed
 	_ func(context.Context, string, string, string) (int, string, error) = program.HTTP
+	_ func(context.Context) program.Session                              = program.SessionOf
 
 	_ func(*testing.T, cluster.Driver, cluster.Spec)                = clustertest.Run
 	_ func(context.Context, cluster.Spec) (*cluster.Cluster, error) = etcd.Launch
@@ -102,10 +103,11 @@ func TestTypes(t *testing.T) {
 	has[cluster.Spec](t, "AuthToken Dir Disks Log Nodes NodesDir Packets Site Snapshots TLS Written")
 	has[clients.Target](t, "TLS URL")
 
-	has[program.Client](t, "CAS Delete Get GetLocal Put Status Watch")
+	has[program.Client](t, "Append CAS Delete ExactlyOnce Get GetList GetLocal Put Status Watch")
 	has[program.Event](t, "")
 	has[program.Member](t, "")
-	has[program.Result](t, "Aborted Found Modified Revision Swapped Value")
+	has[program.Result](t, "Aborted Found List Modified Revision Swapped Value")
+	has[program.Session](t, "Client Sequence")
 	has[program.Status](t, "Leader")
 	has[program.TLSFiles](t, "")
 	has[program.Target](t, "Endpoint Level Members Node URL")

@@ -48,6 +48,9 @@ const (
 	UsedTwice             = "used twice"
 )
 
+// RetryAppliedTwice is the kind that any check of the data has if a list shows that a retried append took effect more than once.
+const RetryAppliedTwice = "retry-applied-twice"
+
 // The kinds for transactions.
 const (
 	DirtyUpdate       = "dirty-update"

@@ -192,7 +192,7 @@ func (s *Sighting) explains(later *Sighting) bool {
 }
 
 // lasting are the anomalies that name a symptom if a run has them, the worse one first. Clients notice them in many ways.
-var lasting = []string{checker.MembersDisagree, checker.LostWrite}
+var lasting = []string{checker.RetryAppliedTwice, checker.MembersDisagree, checker.LostWrite}
 
 // refuses reports whether the finding is about members that refuse reads for good, with a reason of their own.
 func (s Sighting) refuses() bool { return strings.HasPrefix(s.Variant, verdict.Refusing) }

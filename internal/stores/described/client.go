@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/stores/connpool"
 	"github.com/whitewater-kv/whitewater/internal/stores/dialer"
+	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 )
@@ -53,7 +54,7 @@ type Clients struct {
 	borrowed    atomic.Int64 // see Room
 	plainKeys   atomic.Bool
 	numbers     numbering
-	sessions    sessions
+	sessions    leaders.Sessions
 	credentials credentials
 	sent        sentValues
 	redactor    atomic.Pointer[secrets.Redactor] // nil until it is needed

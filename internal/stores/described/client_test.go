@@ -175,17 +175,19 @@ func TestWritesAreConcurrentAndSentOnce(t *testing.T) {
 func TestWrongDescriptions(t *testing.T) {
 	const reading = "api: http\nread: GET /{key}\n"
 	for description, want := range map[string]string{
-		"api: http":                                   "3:6: api: http needs the fields read and write",
-		reading + "write: PUT /{key}":                 "5:8: write: the request must have {value}",
-		reading + "write: PUT /{key} {val}":           "unknown placeholder {val}",
-		reading + "write: PUT http://a/{key} {value}": "expected a method, a path, and any body",
-		reading + `write: PUT /{key} {"v":{value}}`:   "is not valid JSON",
-		plainHTTP + "not-leader: {}":                  "expected a status",
-		plainHTTP + "join: POST /{address.raft}":      `unknown port "raft"`,
-		plainHTTP + "proto: kv.proto":                 "it needs api: grpc",
-		jsonHTTP + "  levels: { a: 'GET /{key}' }":    `unknown level "a"`,
-		"client: c\nread: GET /{key}":                 "read: it needs api",
-		"api: maelstrom\nports: [a]":                  "only communicates over stdin and stdout",
+		"api: http":                   "3:6: api: http needs the fields read and write",
+		reading + "write: PUT /{key}": "5:8: write: the request must have {value}",
+		reading + "write: PUT /{key}?{client} {value}\npromises: [exactly-once]": `5:8: write: "PUT /{key}?{client} {value}" needs both {client} and {sequence}`,
+		"api: maelstrom\npromises: [exactly-once]":                               "promises: exactly-once needs writes with a client and a sequence number",
+		reading + "write: PUT /{key} {val}":                                      "unknown placeholder {val}",
+		reading + "write: PUT http://a/{key} {value}":                            "expected a method, a path, and any body",
+		reading + `write: PUT /{key} {"v":{value}}`:                              "is not valid JSON",
+		plainHTTP + "not-leader: {}":                                             "expected a status",
+		plainHTTP + "join: POST /{address.raft}":                                 `unknown port "raft"`,
+		plainHTTP + "proto: kv.proto":                                            "it needs api: grpc",
+		jsonHTTP + "  levels: { a: 'GET /{key}' }":                               `unknown level "a"`,
+		"client: c\nread: GET /{key}":                                            "read: it needs api",
+		"api: maelstrom\nports: [a]":                                             "only communicates over stdin and stdout",
 	} {
 		_, err := scenarios.ParseTarget("kv.yaml", []byte(head+description), scenarios.Names{})
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -152,7 +152,7 @@ func (x *exchange) result(known *familiar) history.Result {
 		return x.ambiguousResult(known)
 	}
 	if x.form.sessions {
-		c.sessions.put(x.operation)
+		c.sessions.Release(x.operation)
 	}
 	result := history.Result{Outcome: history.OK, By: x.answer.By, Succeeded: x.form.name == CAS && r.meaning == Success, Said: x.said()}
 	result.Aborted = x.aborted()

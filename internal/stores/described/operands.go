@@ -2,11 +2,11 @@ package described
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
+	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
@@ -79,66 +79,38 @@ func PlainKey(key string) string {
 	return string(plain)
 }
 
-// ShareStore prepares the clients for a store that others have used. No request may be in flight.
-//
-// {request} and {client} continue from a random number, because the store would drop a request with an earlier client's numbers as a
-// duplicate. They still fit into a signed 32-bit field.
-func (all *Clients) ShareStore() {
-	const lowest, choices = 1 << 29, 1 << 30
-	var random [4]byte
-	rand.Read(random[:])
-	start := lowest + int64(binary.BigEndian.Uint32(random[:])%choices)
-
-	all.requests.Store(start)
-	all.sessions.mu.Lock()
-	defer all.sessions.mu.Unlock()
-	all.sessions.count, all.sessions.idle = start, nil
-}
+// ShareStore prepares the clients for a store that others have used: {request} and {client} continue from a random number. No request may be
+// in flight.
+func (all *Clients) ShareStore() { all.requests.Store(all.sessions.StartAtRandom()) }
 
 // identify returns the numbers of an operation, which are the same in all of its attempts.
-func (c *client) identify(ctx context.Context, f *form) (op leaders.Operation) {
-	shared := leaders.OperationOf(ctx)
-	if shared != nil && shared.Number != 0 {
-		return *shared
-	}
-	op = c.newOperation(f)
-	if shared != nil {
-		*shared = op
-	}
-	return op
+func (c *client) identify(ctx context.Context, f *form) leaders.Operation {
+	return leaders.Identify(ctx, func() leaders.Operation { return c.newOperation(f) })
 }
 
 func (c *client) newOperation(f *form) (op leaders.Operation) {
 	if f.sessions {
-		op = c.sessions.take()
+		op = c.sessions.Take()
 	}
 	op.Number = c.requests.Add(1)
 	return op
 }
 
-// sessions are the clients that a store sees in {client}. Each has one operation at a time, and counts them in {sequence}, as stores expect
-// that drop a request whose number isn't the client's highest. A session whose operation has had no definite answer is never used again.
-type sessions struct {
-	mu    sync.Mutex
-	count int64
-	idle  []leaders.Operation // the last operation of each
-}
-
-func (s *sessions) take() (op leaders.Operation) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if last := len(s.idle) - 1; last >= 0 {
-		op, s.idle = s.idle[last], s.idle[:last]
-	} else {
-		s.count++
-		op.Client = s.count
+// CheckSessions reports the writes in which a store couldn't recognize a retry.
+func (a *API) CheckSessions(say func(field string, err error)) {
+	for _, name := range []string{Write, CAS, Delete, Append} {
+		if a.Calls[name] == nil {
+			continue
+		}
+		for _, level := range append([]string{""}, slices.Sorted(maps.Keys(a.Calls[name].Levels))...) {
+			f, err := a.formOf(name, level)
+			if err != nil {
+				break // Check reports that
+			}
+			if sent := f.placeholders(); !slices.Contains(sent, "client") || !slices.Contains(sent, "sequence") {
+				say(name, fmt.Errorf("%q needs both {client} and {sequence}, because the store promises %s", f.text, history.ExactlyOnce))
+				break
+			}
+		}
 	}
-	op.Sequence++
-	return op
-}
-
-func (s *sessions) put(op leaders.Operation) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.idle = append(s.idle, op)
 }

@@ -17,7 +17,7 @@ func Of(version string) profile.Profile {
 	_, _ = fmt.Sscanf(strings.TrimPrefix(version, "v"), "3.%d", &minor) // otherwise it stays 0
 	p := profile.Profile{
 		Election: time.Second, SnapshotAfter: 5_100, // the leader keeps 5,000 entries, and drops older ones after every 100
-		Defaults: defaults(minor), Presets: presets(minor), Files: []string{".wal", ".snap", "db"}, Tools: true, Fumbles: true, Promises: history.Promises,
+		Defaults: defaults(minor), Presets: presets(minor), Files: []string{".wal", ".snap", "db"}, Tools: true, Fumbles: true, Promises: history.EtcdPromises,
 		Lacks: capability.Without(capability.Lack{Reason: "etcd can't append by itself", Remedy: "use the append workload"}, capability.NativeAppends),
 		Events: profile.Events{
 			profile.Steady:   {"App", "AppResp", "Heartbeat", "HeartbeatResp", "ReadIndex", "ReadIndexResp", "Prop", "log:.", "log:snapshot", "log:compact"},

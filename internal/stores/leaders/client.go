@@ -25,7 +25,7 @@ func (f *Finder) Search(dial Dial) Dial { return f.wrap(dial, true) }
 // Eagerly returns Follow or Search with clients that connect to all members at once. Otherwise, a client program for a new leader would be
 // started during the failover.
 func (f *Finder) Eagerly(wrap func(Dial) Dial) func(Dial) Dial {
-	if !f.route.Reads && !f.route.Writes {
+	if !f.route.Reads && !f.route.Writes && !f.route.Retries {
 		return wrap
 	}
 	return func(dial Dial) Dial {
@@ -44,7 +44,7 @@ func (f *Finder) Eagerly(wrap func(Dial) Dial) func(Dial) Dial {
 
 func (f *Finder) wrap(dial Dial, ownFirst bool) Dial {
 	r := f.route
-	if !r.Reads && !r.Writes && !r.OneWriter {
+	if !r.Reads && !r.Writes && !r.OneWriter && !r.Retries {
 		return dial
 	}
 	return func(ctx context.Context, own history.NodeID) (cluster.Client, error) {
@@ -81,7 +81,11 @@ func (c *client) Do(ctx context.Context, r history.Request) history.Result {
 	case s.reads && !route.Reads:
 		return c.named(c.own, c.send(ctx, c.own, r))
 	case !s.reads && !route.Writes:
-		return c.named(c.own, c.try(ctx, c.own, r))
+		node := c.own
+		if attempts := attemptsOf(ctx); attempts != nil {
+			node = cmp.Or(attempts.Member, node)
+		}
+		return c.named(node, c.try(ctx, node, r))
 	}
 	ctx = asOneOperation(ctx)
 	node := c.first(ctx, &s, r.Key)

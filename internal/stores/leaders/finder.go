@@ -19,6 +19,8 @@ type Route struct {
 	Doubtful bool
 	// OneWriter says that only one member acknowledges writes, which shows that it leads.
 	OneWriter bool
+	// Retries says that a write may be sent again, to the member that its Attempts name.
+	Retries bool
 	// Owner returns the member that serves a key of a sharded store, or "" if that isn't known; nil = the store isn't sharded.
 	Owner func(key string) history.NodeID
 }

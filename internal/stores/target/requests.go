@@ -220,6 +220,7 @@ func (l *lines) close() {
 
 // checkCalls reports what is wrong with the requests that the file describes.
 func (s *Store) checkCalls(say func(field string, err error)) {
+	s.checkSessions(say)
 	switch {
 	case s.Described != nil:
 		s.Described.Check(say)
@@ -244,5 +245,16 @@ func (s *Store) checkCalls(say func(field string, err error)) {
 	say("status.id", err)
 	if report.Hash != "" && report.Applied == "" {
 		say("status.hash", errors.New("it needs status.applied, because hashes are only compared at the same applied index"))
+	}
+}
+
+// checkSessions reports why a store that promises to apply each write once couldn't recognize a retry.
+func (s *Store) checkSessions(say func(field string, err error)) {
+	switch {
+	case !slices.Contains(s.Promises, history.ExactlyOnce):
+	case s.API != "", s.Described.Is(described.Maelstrom):
+		say("promises", fmt.Errorf("%s needs writes with a client and a sequence number, which this api lacks; allowed: http, redis, grpc, or a client program", history.ExactlyOnce))
+	case s.Described != nil:
+		s.Described.CheckSessions(say)
 	}
 }

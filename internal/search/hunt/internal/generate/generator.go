@@ -34,6 +34,7 @@ var All = []Entry{
 	{"textbook", schedule.Textbook, newTextbook, true},
 	{"upgrades", schedule.Upgrades, newUpgrades, true},
 	{"storms", schedule.Storms, newStorms, true},
+	{"retries", schedule.Storms, newRetries, true},
 	{"trials", schedule.Trials, newTrials, true},
 	{"storm-mutants", schedule.StormMutants, newStormMutants, true},
 	{"programs", schedule.Programs, newPrograms, false},

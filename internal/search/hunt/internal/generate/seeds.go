@@ -23,7 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-//go:embed seeds textbook upgrades corpus
+//go:embed seeds textbook retries upgrades corpus
 var builtIn embed.FS
 
 // BuiltInCorpus has the entries that come with Whitewater, in a directory corpus/NAME for each store. Tests replace it, so that renewing
@@ -175,7 +175,8 @@ func checkSeed(s *scenarios.Scenario, store *profile.Profile) map[string]error {
 		}
 	}
 	among("hunt.presets", s.Hunt.Presets, presets)
-	among("hunt.needs", s.Hunt.Needs, slices.Concat([]string{needsSimulation, needsPowerCuts, needsEdges, needsDisks, needsTargetFile, history.SurvivesPOSIX}, nemesis.Names(), presets))
+	features := []string{needsSimulation, needsPowerCuts, needsEdges, needsDisks, needsTargetFile, history.SurvivesPOSIX, history.ExactlyOnce}
+	among("hunt.needs", s.Hunt.Needs, slices.Concat(features, nemesis.Names(), presets))
 	for path, n := range map[string]int{"sites": len(s.Sites), "faults.script": len(s.Faults.Script), "faults.beside": len(s.Faults.Beside), "load.total": s.Load.Total} {
 		if n > 0 {
 			wrong[path] = errors.New("a hunt can't use this field")

@@ -22,6 +22,7 @@ import (
 func (sp *Space) offers(need string) bool {
 	return sp.has(need) || len(sp.choices(need)) > 0 || slices.Contains(sp.fileSystems(), need) ||
 		need == needsSimulation && sp.simulated || need == needsPowerCuts && sp.PowerCuts || need == needsEdges && sp.Edges ||
+		need == history.ExactlyOnce && slices.Contains(sp.profile().Promises, need) ||
 		need == needsDisks && !sp.NoDisks || need == needsTargetFile && traits.Of(sp.Base.Target.Name).Has(traits.Described)
 }
 
