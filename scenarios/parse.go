@@ -29,6 +29,7 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 		return nil, p.err()
 	}
 	table(s, names).read(p, root)
+	p.checkReleases(&s.Target, names)
 	misread := p.places
 	for _, c := range s.complaints(names) {
 		if !slices.ContainsFunc(misread, func(path string) bool { return strings.HasPrefix(path+".", c.path+".") }) {

@@ -3,8 +3,11 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
+
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 )
 
 // upgradeTime is the part of the load that an added upgrade gets. Each member may take five seconds to shut down.
@@ -23,11 +26,32 @@ func (t *Target) OtherBuilds() []string {
 
 // RenameOtherBuilds replaces the names that OtherBuilds returns.
 func (t *Target) RenameOtherBuilds(names []string) {
-	if t.UpgradeFrom != "" {
+	if t.UpgradeFrom != "" && len(names) > 0 {
 		t.UpgradeFrom, names = names[0], names[1:]
 	}
 	if len(names) > 0 {
 		t.Upgrades = names
+	}
+}
+
+var versionStart = regexp.MustCompile(`^v?\d+\.\d+`)
+
+// checkReleases reports the versions among a target's other builds that etcd doesn't have. In a checkout, a version may also be a Git tag.
+func (p *parser) checkReleases(t *Target, names Names) {
+	if names.Release == nil || t.Binary != "" || !traits.Of(t.Name).Has(traits.EtcdServer) {
+		return
+	}
+	for _, field := range []string{"upgrade-from", "upgrades"} {
+		n := p.nodes["target."+field]
+		if n == nil {
+			continue
+		}
+		for _, item := range itemsOf(n) {
+			item = resolve(item)
+			if err := names.Release(item.Value); err != nil && versionStart.MatchString(item.Value) {
+				p.problem(item, fmt.Sprintf("%s: %v", field, err))
+			}
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 // The scenario `upgrades` has three upgrades and two downgrades. Other releases get the steps that they need.
@@ -25,6 +26,22 @@ func TestFitUpgrades(t *testing.T) {
 		left := s.FitUpgrades()
 		if got := fmt.Sprintf("%v %v, without %v", s.Load.Duration, s.Faults.At, left); got != want {
 			t.Errorf("%s:\ngot  %s\nwant %s", releases, got, want)
+		}
+	}
+}
+
+// Added upgrades come before the faults that have times. If the load may grow, those are postponed.
+func TestAddUpgrades(t *testing.T) {
+	for mayExtend, want := range map[bool]string{
+		true:  "1m18s [kill@1m+1s upgrade@20s+1s upgrade@40s+1s]",
+		false: "30s [kill@12s+1s upgrade@4s+1s upgrade@8s+1s]",
+	} {
+		s := Default()
+		s.Target.UpgradeFrom, s.Target.Upgrades = "old", []string{"next"}
+		s.Load.Duration, s.Faults.At = 30*time.Second, []Step{{T: 12 * time.Second, Do: "kill", For: time.Second}}
+		s.AddUpgrades(mayExtend)
+		if got := fmt.Sprint(s.Load.Duration, s.Faults.At); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 }

@@ -31,6 +31,7 @@ func ChangeStore(s *scenarios.Scenario, file string, store *target.Store) {
 		s.Target.Name, s.Target.Binary = file, ""
 	case described:
 		s.Target.Election, s.Target.Vary, s.Target.Args = old.Election, old.Vary, old.Args
+		s.Target.UpgradeFrom, s.Target.Upgrades = old.UpgradeFrom, old.Upgrades
 	}
 	limitLastWrite(s, store)
 }

@@ -82,7 +82,7 @@ func ofSettings(s *scenarios.Scenario) capability.Declaration {
 		all = append(all, capability.Without(lack, capability.Links, capability.Edges, capability.Connections, capability.Messages, capability.Packets))
 	}
 	if !s.Target.HasOtherBuilds() {
-		lack := capability.Lack{Reason: "there is no release to switch to", Remedy: "name one with --upgrades"}
+		lack := capability.Lack{Reason: "there is no other build to switch to", Remedy: "name one with --upgrade-from or --upgrades"}
 		all = append(all, capability.Without(lack, capability.Releases))
 	}
 	if s.Checker.PowerCuts {

@@ -160,14 +160,15 @@ func checkPlan(s *scenarios.Scenario) error {
 
 // checkMode returns why a scenario can't run in the runner's kind of time, or with its load generators.
 func (r *Runner) checkMode(s *scenarios.Scenario, store *target.Store) error {
+	if err := r.checkOtherBuilds(store); err != nil {
+		return err
+	}
 	switch {
 	case r.Simulated:
 		return WithCode(context.Background(), cmp.Or(simulation.CheckBuiltIn(s), checkSimulation(s, store)))
 	case store != nil && s.Target.Binary != "":
 		return failure.Usagef("target.binary: with a target file, it chooses the version that --simulate builds; "+
 			"in real time, %s says how members are started", s.Target.Name)
-	case store != nil && checkRealBuilds(store) != nil:
-		return checkRealBuilds(store)
 	case r.Generators == 1:
 		return nil
 	case !traits.Of(s.Target.Name).Has(traits.FullClient):

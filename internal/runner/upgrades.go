@@ -212,12 +212,22 @@ func (r *Runner) etcdServers(ctx context.Context, t scenarios.Target) (scenarios
 	return t, builds.BuildCheckout(ctx, &t, r.Simulator.Building)
 }
 
-// checkRealBuilds refuses a build of a target file's store that only a simulation can make.
-func checkRealBuilds(store *target.Store) error {
+// checkOtherBuilds refuses those of a target file's store that couldn't be started in the runner's kind of time. store may be nil.
+func (r *Runner) checkOtherBuilds(store *target.Store) error {
+	if store == nil {
+		return nil
+	}
 	for _, b := range store.Builds {
-		if b.Binary != "" && !b.Own {
+		program := ProgramOf(b.Store)
+		isPrebuilt := b.Store.Simulate.Server == "" && strings.HasPrefix(b.Store.Command[0], "{here}/") && !strings.Contains(program, "{")
+		switch _, missing := os.Stat(program); {
+		case b.Own:
+		case b.Binary != "" && !r.Simulated:
 			return failure.Usagef("the build %s needs --simulate, because only a simulation builds another version of a module; "+
 				"in real time, name a Git revision, or a directory with a target file", b.Name)
+		case isPrebuilt && missing != nil:
+			return failure.Usagef("the build %s has no %s, and only Go packages in simulate.server are compiled; "+
+				"build it in a directory of its own, and name that directory", b.Name, b.Store.Command[0])
 		}
 	}
 	return nil

@@ -29,6 +29,8 @@ func TestAFindingWorksInAnotherCheckout(t *testing.T) {
 	t.Chdir(filepath.Join(first, "test"))
 	s := testOf(6, 6).Scenario
 	s.Target.Name = filepath.Join(first, "test", "target.yaml")
+	const commit = "3aea6092f1c4b1d0e5a7f8c9d0e1f2a3b4c5d6e7"
+	s.Target.UpgradeFrom, s.Target.Upgrades = commit, []string{filepath.Join(first, "test")}
 	text, file := Encode(s), filepath.Join(second, "test", "findings", "stale.yaml")
 	create(t, file, text)
 
@@ -40,6 +42,9 @@ func TestAFindingWorksInAnotherCheckout(t *testing.T) {
 	Locate(read, file)
 	if read.Target.Name != filepath.Join(second, "test", "target.yaml") || !reflect.DeepEqual(read.Finding, s.Finding) {
 		t.Errorf("it uses %s, and has %+v:\n%s", read.Target.Name, read.Finding, text)
+	}
+	if want := []string{commit, filepath.Join(second, "test")}; !slices.Equal(read.Target.OtherBuilds(), want) || s.Target.Upgrades[0] != filepath.Join(first, "test") {
+		t.Errorf("its other builds are %q, and those of the original %q", read.Target.OtherBuilds(), s.Target.OtherBuilds())
 	}
 }
 
