@@ -27,6 +27,7 @@ settings:
   compression: [none, s2]             # of the stream's files; the client reads this one
 ready: { http: "{address.http}/healthz" }
 election-timeout: 7s                  # servers call an election after 4 to 9 s
+promises: [rolling-upgrades]          # NATS only supports a rollback by one patch release
 simulate: { server: github.com/nats-io/nats-server/v2, client: ./client, tags: [enable_antithesis_sdk] }
 
 # NATS doesn't promise linearizable reads, not even from the leader (nats-server#7146). --judge linearizable shows how much the levels differ.

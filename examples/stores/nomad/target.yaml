@@ -31,6 +31,7 @@ settings:
   trailing-logs: [10240, 50]
 election-timeout: 2s
 max-value: 60KB
+promises: [rolling-upgrades]      # Nomad doesn't support downgrades
 
 api: http
 read:
