@@ -151,13 +151,7 @@ func (o *order) record(ctx context.Context, r *Runner) (*store.Run, error) {
 		job.Schedule = append(nemesis.Schedule{}, steps...)
 	}
 	r.Root, r.Keep = workerRuns, harness.KeepNever
-	for i, installed := range o.Stores {
-		installed.Store.Built = installed.Built
-		r.stores.Store(installed.Name, func() (*target.Store, error) { return installed.Store, nil })
-		if i > 0 {
-			r.ShareBuild(&builds.Build{Target: scenarios.Target{Name: installed.Name}, Pinned: s.Target.OtherBuilds()[i-1]})
-		}
-	}
+	o.shareStores(r, s.Target)
 	ready, err := r.Prepare(ctx, job)
 	if err != nil {
 		return nil, err
@@ -167,4 +161,15 @@ func (o *order) record(ctx context.Context, r *Runner) (*store.Run, error) {
 		return nil, err
 	}
 	return recorded.Run, recorded.Run.Finish()
+}
+
+// shareStores has a runner use the order's stores for the builds of a target, because their names mean nothing on its machine.
+func (o *order) shareStores(r *Runner, t scenarios.Target) {
+	for i, installed := range o.Stores {
+		installed.Store.Built = installed.Built
+		r.stores.Store(installed.Name, func() (*target.Store, error) { return installed.Store, nil })
+		if i > 0 {
+			r.ShareBuild(&builds.Build{Target: scenarios.Target{Name: installed.Name}, Pinned: t.OtherBuilds()[i-1]})
+		}
+	}
 }

@@ -25,6 +25,7 @@ settings:
   trailing-logs: [10240, 50, 5]
 election-timeout: 2s
 recovery-timeout: 90s                # after a partition, gossip may need several rounds of 30 s to find the leader again
+promises: [rolling-upgrades]
 simulate: { server: github.com/hashicorp/consul }
 
 api: http

@@ -116,6 +116,8 @@ func (c *candidates) search(r capability.Requirement) *capability.Lack {
 	var all []capability.Declaration
 	if c.store != nil {
 		all = append(all, capability.Without(capability.Lack{Reason: "hunts only inject packet faults into etcd"}, capability.Packets))
+		lack := capability.Lack{Reason: "a hunt only has it in its own upgrade scenarios", Remedy: "ask for those with --base or --upgrade-from"}
+		all = append(all, capability.Without(lack, capability.Releases))
 	}
 	if !c.simulated || fit.TracedOf(c.base, c.store).Server {
 		lack := capability.Lack{Reason: "a hunt only builds the other programs for it if the server is simulated from its source"}
