@@ -8,7 +8,7 @@ inputs:
     description: A built-in scenario or the path of a scenario file, for run and bench. For run, it can be a directory of findings, and the default is register-chaos.
     default: ""
   base:
-    description: A Git revision or a release. If it is given, hunt or bench tests the change since that revision.
+    description: A Git revision, a release, a directory, or a target file. If it is given, hunt or bench tests the change since that build.
     default: ""
   args:
     description: Further flags, such as --seed 7 --claim 'read.p99 < 25ms'. Quotes group words, and nothing is expanded.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,10 +31,12 @@ one finding, which is shrunk and saved as a scenario file.
 
 Only the runs that belong to findings are kept. runs/findings.html lists the findings of all hunts.
 
-With --base, the hunt tests a code change. It prefers scenarios that cover the changed lines, and repeats each failure
-on the older build, the base. If the change caused the failure, the result names the responsible part of the diff. An
+With --base, the hunt tests a code change in any language. It repeats each failure on the older build, the base. An
 inconclusive comparison gets extra time: as much as the budget, and at least 5 minutes. If that isn't enough, the
 verdict is UNKNOWN. If the store promises rolling-upgrades, some runs start on the base and upgrade it to the change.
+If the server is simulated from Go source, the hunt prefers scenarios that cover the changed lines. For such a server,
+and for a script, the result names the responsible part of the diff. For any other compiled server, build the base in
+its own directory, and give that to --base.
 
 Both builds also run the same test programs, which are sequences of requests from one client. If a response differs, the
 verdict is CHANGED, which only fails the hunt with --same-answers.
@@ -56,7 +59,7 @@ func huntCommand(a *app) *cobra.Command {
 	cmd.Flags().Lookup("allow").Usage = "unknown: also exit 0 if too little was tested, or a comparison with the base is undecided"
 	spread := addSpreading(cmd)
 	budget := durationFlag(cmd, "budget", 30*time.Minute, "duration of the hunt; 0 = no limit; with --base, the default is 10m")
-	baseName := cmd.Flags().String("base", "", "test the change since this Git revision, release, or directory: exit 1 if it introduced a bug, 4 if that is undecided")
+	baseName := cmd.Flags().String("base", "", "test the change since this Git revision, release, directory, or target file: exit 1 if it introduced a bug, 4 if that is undecided")
 	runs := cmd.Flags().Int("runs", 0, "maximum number of scenarios to try; findings are still shrunk; 0 = no limit")
 	untilFail := cmd.Flags().Bool("until-fail", false, "stop searching at the first finding, and exit once it is shrunk")
 	sameAnswers := cmd.Flags().Bool("same-answers", false, "with --base: exit 6 if a response has changed, unless --accepted lists that change")
@@ -121,6 +124,9 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 	if err != nil {
 		return err
 	}
+	if len(base.Faults.Variants) > 0 {
+		return usagef("--nemesis: a hunt chooses fault targets and variants itself; use --nemesis %s", strings.Join(base.Faults.Random, ","))
+	}
 	olderBuild := takeOlderBuild(base)
 	if call.untraceable != "" {
 		r.skip("simulated time", capability.Lack{Reason: call.untraceable})
@@ -142,19 +148,19 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 		i.limit(interruptLimit)
 		r.discards = true
 		var change *basebuild.Proposal
-		if call.baseName != "" {
-			if change, err = r.changeSince(ctx, base, call.baseName); err != nil {
-				return cmp.Or(exit(c.Signal()), err)
-			}
-			if len(change.Hunks) == 0 {
-				_, width := a.layout(r)
-				return a.endWith(r, change.Same(ctx, call.options.AllowUnknown, width), nil)
-			}
-			defer change.Close()
+		if call.baseName == "" {
+			err = a.prepareHunt(ctx, r, base, chosen)
+		} else {
+			change, err = a.prepareGate(ctx, r, base, call.baseName, chosen)
 		}
-		if err := a.prepareHunt(ctx, r, base, chosen); err != nil {
+		if err != nil {
 			return cmp.Or(exit(c.Signal()), err)
 		}
+		if change != nil && change.Identical {
+			_, width := a.layout(r)
+			return a.endWith(r, change.Same(ctx, call.options.AllowUnknown, width), nil)
+		}
+		defer change.Close()
 		end, err := a.spread(ctx, r, &c, call.spread, machines, base)
 		if err != nil {
 			return cmp.Or(exit(c.Signal()), err)
@@ -162,6 +168,9 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 		defer end()
 		opts := call.options
 		opts.Space, err = call.search.space(ctx, a, r, base, call.programs)
+		if err == nil && change != nil && change.NotAimed != "" {
+			err = r.checkBaseStarts(ctx, c, change.Pair)
+		}
 		if err == nil {
 			err = r.completeOptions(ctx, &opts, base, change, call.budget)
 		}
@@ -170,7 +179,7 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 		}
 		call.planUpgrades(&opts, olderBuild, change)
 		c.Budget = call.budget + opts.Overtime
-		opts.SideBySide, opts.UntilUntraceable = c.Admits != nil, !chosen && change == nil
+		opts.SideBySide, opts.UntilUntraceable = c.Admits != nil, !chosen
 		return a.conductHunt(ctx, call, c, opts)
 	})
 }
@@ -233,7 +242,7 @@ func (r *running) completeOptions(ctx context.Context, opts *hunt.Options, base 
 			return r.Simulator.Unbuilt(cfg)
 		}
 	}
-	if opts.Code, err = r.codeOf(ctx, base); err == nil && r.Simulated {
+	if opts.Code, err = r.codeOf(ctx, base); err == nil {
 		err = r.addBuilds(ctx, opts, base, change)
 	}
 	if change != nil {

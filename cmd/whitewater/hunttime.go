@@ -11,7 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/huntspace"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/capability"
-	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -48,31 +47,49 @@ func (r *running) huntScenario(ctx context.Context, search *searching, given boo
 
 // prepareHunt builds the server. Unless the kind of time is chosen, the hunt is simulated if that is possible.
 func (a *app) prepareHunt(ctx context.Context, r *running, base *scenarios.Scenario, chosen bool) error {
-	if len(base.Faults.Variants) > 0 {
-		return failure.Usagef("--nemesis: a hunt chooses fault targets and variants itself; use --nemesis %s", strings.Join(base.Faults.Random, ","))
-	}
-	undecided := !chosen && *r.metricsAddr == ""
-	if undecided && r.Traced(base).Any() {
-		why := r.tracedHuntObstacle(ctx, base)
-		r.Simulated = why == nil
-		if why == nil {
-			r.skip("data races", capability.Lack{Reason: "tracing can't produce them", Remedy: "also hunt with --simulate=false"})
-		} else if ctx.Err() == nil {
-			fmt.Fprintf(a.unlessSilent(r), "whitewater: hunting in real time: %v\n", why)
-		}
-	} else if undecided {
+	if r.maySimulate(chosen) && r.Traced(base).Any() {
+		a.chooseTracing(ctx, r, base, nil)
+	} else if r.maySimulate(chosen) {
 		r.Simulated = true
 		why := r.Build(ctx, calm(*base))
 		if why == nil || ctx.Err() != nil {
 			return why
 		}
-		r.Simulated = false
-		fmt.Fprintf(a.unlessSilent(r), "whitewater: hunting in real time: %s\n", strings.TrimPrefix(shown(why), "whitewater: "))
-		if !errors.Is(why, simulation.ErrImpossible) {
-			r.skip("simulated time", simulationLack(why))
-		}
+		a.giveUpSimulation(r, why)
 	}
 	return r.Build(ctx, calm(*base))
+}
+
+// maySimulate reports whether a hunt is free to choose simulated time.
+func (r *running) maySimulate(chosen bool) bool { return !chosen && *r.metricsAddr == "" }
+
+// chooseTracing has a hunt trace its store if that works well, and if it does for the base of its change, too. older may be nil.
+func (a *app) chooseTracing(ctx context.Context, r *running, s, older *scenarios.Scenario) {
+	why := r.tracedHuntObstacle(ctx, s)
+	if why == nil && older != nil {
+		if why = r.TracingDrawback(ctx, older); why != nil {
+			why = fmt.Errorf("in the base, %w", why)
+		}
+	}
+	r.Simulated = why == nil
+	if why == nil {
+		r.skip("data races", capability.Lack{Reason: "tracing can't produce them", Remedy: "also hunt with --simulate=false"})
+	} else if ctx.Err() == nil {
+		a.announceRealTime(r, why.Error())
+	}
+}
+
+// giveUpSimulation has a hunt run in real time, because its store's simulation couldn't be built.
+func (a *app) giveUpSimulation(r *running, why error) {
+	r.Simulated = false
+	a.announceRealTime(r, strings.TrimPrefix(shown(why), "whitewater: "))
+	if !errors.Is(why, simulation.ErrImpossible) {
+		r.skip("simulated time", simulationLack(why))
+	}
+}
+
+func (a *app) announceRealTime(r *running, why string) {
+	fmt.Fprintf(a.unlessSilent(r), "whitewater: hunting in real time: %s\n", why)
 }
 
 // simulationLack returns why a simulation couldn't be built, without the compiler's output.
@@ -106,7 +123,7 @@ func (u *untraceable) Error() string { return u.reason }
 func leaveTracing(ctx context.Context, h *hunt.Hunt, opts hunt.Options, o campaign.Outcome) error {
 	u := &untraceable{reason: h.Untraceable(), seed: h.Progress().Seed}
 	if opts.Left != nil {
-		u.left = opts.Left()
+		u.left = max(0, opts.Left()-opts.Overtime)
 	}
 	over := ctx.Err() != nil || opts.Left != nil && u.left == 0
 	if u.reason == "" || over || o.Problem != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
+	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // identify returns a checksum of the store of a run, wherever its files are. It returns "" if the store isn't one that this machine has
@@ -28,7 +29,7 @@ func (ready *Ready) identify(recorded *harness.Recorded) string {
 	if ready.store == nil && !isEtcd || r.Connects || meta.Origin == "existing" || r.site().Remote || HasClientProgram(s) {
 		return ""
 	}
-	parts, files, err := ready.inputs()
+	parts, files, err := r.Inputs(s, ready.store.OwnBuild())
 	if r.Simulated && err == nil {
 		var sums []string
 		sums, err = simulation.SourceSums(recorded.Run)
@@ -47,12 +48,12 @@ func (ready *Ready) identify(recorded *harness.Recorded) string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
 }
 
-// inputs returns the texts and the files that decide what the job's store does, apart from the programs that a simulation has built.
-func (ready *Ready) inputs() (texts, files []string, err error) {
-	r, store := ready.runner, ready.store.OwnBuild()
-	runsBinary := !r.Simulated || r.Traced(ready.Scenario).Server
+// Inputs returns the texts and the files that decide what a scenario's store does, apart from the programs that a simulation builds. store
+// is that of its target file, with its programs and images provided, or nil.
+func (r *Runner) Inputs(s *scenarios.Scenario, store *target.Store) (texts, files []string, err error) {
+	runsBinary := !r.Simulated || r.Traced(s).Server
 	if store == nil {
-		if path, err := exec.LookPath(ready.Scenario.Target.Binary); err == nil && runsBinary {
+		if path, err := exec.LookPath(s.Target.Binary); err == nil && runsBinary {
 			files = []string{path}
 		}
 		return nil, files, nil
@@ -75,7 +76,7 @@ func (ready *Ready) inputs() (texts, files []string, err error) {
 		}
 	}
 	if !r.Simulated {
-		files = append(files, ready.store.Built.Client)
+		files = append(files, store.Built.Client)
 	}
 	named, err := r.NamedFiles(store, roots...)
 	return texts, append(files, named...), err

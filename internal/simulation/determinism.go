@@ -80,7 +80,7 @@ func (s *Simulator) checkDeterminism(ctx context.Context, cfg Config) determinis
 	if result, known := checks.results[key]; known {
 		return result
 	}
-	result, err := s.cachedDeterminism(ctx, Config{Scenario: shortScenario(cfg), Target: cfg.Target.OwnBuild(), Store: cmp.Or(cfg.Store, ".")})
+	result, err := s.cachedDeterminism(ctx, Config{Scenario: ShortScenario(cfg), Target: cfg.Target.OwnBuild(), Store: cmp.Or(cfg.Store, ".")})
 	if err != nil {
 		reason, _, _ := strings.Cut(err.Error(), "\n")
 		result.Inexact = "the determinism check couldn't run: " + reason
@@ -92,8 +92,8 @@ func (s *Simulator) checkDeterminism(ctx context.Context, cfg Config) determinis
 	return result
 }
 
-// shortScenario has the store and the requests of a run, a light load, and one restart.
-func shortScenario(cfg Config) *scenarios.Scenario {
+// ShortScenario has the store and the requests of a run, a light load, and one restart.
+func ShortScenario(cfg Config) *scenarios.Scenario {
 	s, from := scenarios.Default(), cfg.Scenario
 	s.Seed, s.Target = 1, from.Target
 	s.Target.UpgradeFrom, s.Target.Upgrades, s.Target.FileSystem = "", nil, ""

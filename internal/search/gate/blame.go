@@ -72,6 +72,8 @@ func (g *Gate) Compare(l *lab.Lab, b *Blame, s *scenarios.Scenario, shows Questi
 			b.OnBase.Add(answer == bisect.Present)
 		case base.Target.UpgradeFrom != "": // an upgrade is only blamed if it passes with the base on both sides
 			b.Unjudged++
+		case g.NotAimed != "" && EndedBySimulator(r): // the base may well be able to run the scenario, though not under the tracer
+			b.Unjudged++
 		case r.Exit() == reports.ExitUsage || neverStarted(r):
 			b.Refused++
 		default:

@@ -1,8 +1,8 @@
 // Package gate answers one question for a hunt: has a change broken something?
 //
-// It says which parts of the change the hunt's runs have reached, so that the hunt can aim at the others. It tries each bad outcome on both
-// builds, for as long as package blame asks for runs. If the change is to blame, it builds the server with parts of the change undone, to
-// name the hunk.
+// If the server has coverage counters, it says which parts of the change the hunt's runs have reached, so that the hunt can aim at the
+// others. It tries each bad outcome on both builds, for as long as package blame asks for runs. If the change is to blame, it builds the
+// server with parts of the change undone, to name the hunk.
 package gate
 
 import (
@@ -18,15 +18,19 @@ import (
 type Gate struct {
 	*change.Change
 	Title          string         // of the base: "main (3aea6092f1)"
-	Code, BaseCode *coverage.Code // of the two servers
+	Code, BaseCode *coverage.Code // of the two servers; nil = they have no counters
+	// NotAimed says why the servers have no counters, so that a hunt can't aim at the changed lines; "" = they have them.
+	NotAimed string
 	// OnBase chooses the base as the build of a target.
 	OnBase func(*scenarios.Target)
 	// Fit takes the settings and operations that the base lacks out of a scenario; nil = it lacks none. Both builds get the result.
 	Fit func(*scenarios.Scenario)
 	// Unbuilt names the changed files that may affect the store, but not the builds that are compared.
 	Unbuilt []string
-	// Checkout has the source code of the new build; nil = that is a release, so nothing can be undone.
+	// Checkout has the source code of the new build; nil = nothing can be undone.
 	Checkout Checkout
+	// NoPlace says why Checkout is nil; "" = the new build is a release.
+	NoPlace string
 
 	blocks []coverage.Block // of Code
 }
@@ -59,9 +63,16 @@ func (g *Gate) nameOf(file string) string {
 
 func (g *Gate) allBlocks() []coverage.Block {
 	if g.blocks == nil {
-		g.blocks = g.Code.Blocks()
+		g.blocks = blocksOf(g.Code)
 	}
 	return g.blocks
+}
+
+func blocksOf(code *coverage.Code) []coverage.Block {
+	if code == nil {
+		return nil
+	}
+	return code.Blocks()
 }
 
 // symbol returns the name that the function of a block has in the binary, and so in a scenario's timing.

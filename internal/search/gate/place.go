@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -56,7 +57,7 @@ func (p *Place) String() string {
 // Locate searches for the fewest hunks with which a guilty change still shows its finding. It updates the blame's place after each build.
 func (g *Gate) Locate(l *lab.Lab, b *Blame, s *scenarios.Scenario, question Question, more func() bool) {
 	if g.Checkout == nil {
-		b.Place = &Place{Unknown: "hunks can only be reverted in a checkout"}
+		b.Place = &Place{Unknown: cmp.Or(g.NoPlace, "hunks can only be reverted in a checkout")}
 		return
 	}
 	parts, s := g.parts(), g.fair(s)

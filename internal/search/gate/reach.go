@@ -109,6 +109,8 @@ type Report struct {
 	BaseBuild   string   `json:"base_build,omitempty"`
 	Unbuilt     []string `json:"not_built,omitempty"`   // see Gate.Unbuilt
 	Comparisons int      `json:"comparisons,omitempty"` // of violations
+	// NotAimed says why nothing is known about the changed lines. The counts of lines are then 0, and there are no Hunks.
+	NotAimed string `json:"not_aimed,omitempty"`
 	// Of the change's Lines with statements, Ran have run. Unseen more are in files without counters, such as generated ones.
 	Lines  int      `json:"lines"`
 	Ran    int      `json:"lines_that_ran"`
@@ -152,7 +154,10 @@ type Fix struct {
 
 // NewReport returns the report of a hunt without runs. It has an entry for each site.
 func (g *Gate) NewReport(sites []*Site) *Report {
-	r := &Report{Base: g.Title, Sum: g.Sum(), BaseBuild: g.Base.Sum(), Unbuilt: g.Unbuilt, Hunks: []Tested{}}
+	r := &Report{Base: g.Title, Sum: g.Sum(), BaseBuild: g.Base.Sum(), Unbuilt: g.Unbuilt, NotAimed: g.NotAimed, Hunks: []Tested{}}
+	if g.NotAimed != "" {
+		return r
+	}
 	counted := map[string]bool{}
 	for _, s := range sites {
 		r.Hunks = append(r.Hunks, Tested{Range: g.rangeOf(s.hunk)})
@@ -227,9 +232,12 @@ func (r *Report) Missed() (all []Range) {
 // Rows returns a label and a sentence for each thing that the report says. The hunks that ran least come first.
 func (r *Report) Rows() [][]string {
 	text := fmt.Sprintf("%d of %s ran", r.Ran, verdict.Count(r.Lines, "changed line"))
-	if r.Lines+r.Unseen == 0 {
+	switch {
+	case r.NotAimed != "":
+		text = "the hunt couldn't aim at changed lines, because " + r.NotAimed
+	case r.Lines+r.Unseen == 0:
 		text = "the change touches no server statements, so every run counts as covering it"
-	} else if r.Unseen > 0 {
+	case r.Unseen > 0:
 		text += fmt.Sprintf("; coverage is unknown for %d more, whose files are generated or not instrumented", r.Unseen)
 	}
 	rows := [][]string{{"change", text}}

@@ -13,7 +13,7 @@ import (
 // fair returns a scenario without the pauses in code that the base has under another name. They would only take effect with
 // the change, so an old race would seem to be new.
 func (g *Gate) fair(s *scenarios.Scenario) *scenarios.Scenario {
-	both, t, base := *s, s.Timing, g.BaseCode.Blocks()
+	both, t, base := *s, s.Timing, blocksOf(g.BaseCode)
 	renamed := func(function string) bool {
 		return g.fileOf(base, function) == "" && g.hasOldCode(function)
 	}
@@ -46,12 +46,12 @@ func (g *Gate) hasOldCode(function string) bool {
 }
 
 // mayBeRenamed reports whether the base may show a finding in other words. The name of a crash or a leak is so specific that this takes a
-// change that has written a part of the name, has moved code, or has upgraded a dependency.
+// change that has written a part of the name, has moved code, or has upgraded a dependency. Only Go source tells whether it has.
 func (g *Gate) mayBeRenamed(bug *symptom.Symptom) bool {
 	if bug.Check != "crashes" && bug.Check != "leaks" {
 		return false
 	}
-	if g.Checkout == nil || slices.Contains(g.parts(), dependencies) {
+	if g.NotAimed != "" || g.Checkout == nil || slices.Contains(g.parts(), dependencies) {
 		return true
 	}
 	for _, h := range g.Hunks {

@@ -1,12 +1,14 @@
 package gate
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
+	"github.com/whitewater-kv/whitewater/internal/records/problems"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -63,6 +65,11 @@ func Troubles(r campaign.Result) (all []Trouble) {
 
 func neverStarted(r campaign.Result) bool {
 	return r.Exit() == reports.ExitEnvironment && (r.Summary == nil || r.Summary.Total == 0)
+}
+
+// EndedBySimulator reports whether a run has met a limit of the simulation.
+func EndedBySimulator(r campaign.Result) bool {
+	return r.Summary != nil && errors.As(r.Summary.Problem, new(problems.SimulatorLimit))
 }
 
 func excuseName(e verdict.Excused) string { return "A run needs the excuse " + e.Name }

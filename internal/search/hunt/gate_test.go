@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/findings/accepted"
+	"github.com/whitewater-kv/whitewater/internal/records/problems"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
@@ -169,6 +170,61 @@ func TestEveryBadOutcomeIsAccountedFor(t *testing.T) {
 				t.Errorf("the result doesn't fit on a screen:%s", text)
 			}
 		})
+	}
+}
+
+// withoutCounters returns the options of a gate whose servers have no coverage counters.
+func withoutCounters(t *testing.T, runs int) Options {
+	opts := gateOptions(t, runs)
+	opts.Code, opts.Gate.Code, opts.Gate.BaseCode = nil, nil, nil
+	opts.Gate.NotAimed, opts.Gate.NoPlace = "it ran in real time", "nothing can be rebuilt"
+	return opts
+}
+
+func TestAGateWithoutCountersComparesByTheSameRules(t *testing.T) {
+	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
+	for want, pair := range map[string]madeUpPair{
+		`VIOLATION .*new +6 of 6 .*place +not known, because nothing can be rebuilt`: {onBase: noBugs, withChange: broken},
+		`PASS .*old +1 problem`: {onBase: afterKills(broken(nil)...), withChange: afterKills(broken(nil)...)},
+	} {
+		_, o := pair.hunt(t, withoutCounters(t, 8))
+		if !regexp.MustCompile(`(?s)^\n`+want).MatchString(o.Text) || !strings.HasPrefix(want, reports.Word(o.Exit)) {
+			t.Errorf("want %s, got exit code %d:%s", want, o.Exit, o.Text)
+		}
+		const notAimed = "the hunt couldn't aim at changed lines, because it ran in real time"
+		if strings.Count(o.Text, "changed line") != 1 || !strings.Contains(o.Text, notAimed) || !strings.Contains(o.Markdown, "aim at changed lines") {
+			t.Errorf("the result must say nothing else about lines:%s", o.Text)
+		}
+	}
+}
+
+// The sum of a build without counters may be that of another one, whose programs load other files.
+func TestAGateWithoutCountersTrustsNoEarlierHunt(t *testing.T) {
+	broken := func(*scenarios.Scenario) []checker.Result { return []checker.Result{failed("watch", "unreliable", 1)} }
+	opts := withoutCounters(t, 1)
+	(&madeUpPair{onBase: broken, withChange: broken}).hunt(t, opts)
+	opts.Gate.Title = "another"
+	h, _ := (&madeUpPair{onBase: noBugs, withChange: broken}).hunt(t, opts)
+	if got := h.state.Findings[0].Blame.Verdict; got != blame.New {
+		t.Errorf("the finding is %s", got)
+	}
+}
+
+func TestAChangeIsNotBlamedForALimitOfTheTracer(t *testing.T) {
+	opts := withoutCounters(t, 1)
+	opts.Space.BlackBox = true
+	h, err := Open(opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer h.lock.Close()
+	for problem, want := range map[error]int{problems.SimulatorLimit("it called tee"): 0, errors.New("n1 has exited"): 1} {
+		h.state.Troubles = nil
+		sum := &reports.Summary{Exit: reports.ExitEnvironment, Problem: problem}
+		h.fileTroubles(campaign.Result{Job: campaign.Job{Scenario: scenarios.Default()}, Summary: sum}, "")
+		if len(h.state.Troubles) != want {
+			t.Errorf("%v: %d troubles are compared, want %d", problem, len(h.state.Troubles), want)
+		}
 	}
 }
 

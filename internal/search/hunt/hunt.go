@@ -59,7 +59,7 @@ type Options struct {
 	Profile func(version string) profile.Profile
 	// Accepted are the findings that are known.
 	Accepted []accepted.Entry
-	// Gate is the change that the hunt is to judge; nil = there is none. It needs Code.
+	// Gate is the change that the hunt is to judge; nil = there is none. With Code, the hunt aims at it.
 	Gate *gate.Gate
 	// NoUpgrades says why a hunt that judges a change doesn't upgrade the base to it; "" = it does, or there is no change.
 	NoUpgrades string

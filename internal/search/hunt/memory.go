@@ -17,6 +17,9 @@ import (
 func (h *Hunt) factsOf(f *Finding) blame.Facts {
 	s := h.state
 	facts := blame.Facts{Kind: f.kind(), Search: blame.Count{Shown: f.Runs, Runs: s.Runs}, Known: f.shownByBase()}
+	if s.Change.NotAimed != "" { // the sum of such a build lacks whatever its programs load
+		return facts
+	}
 	for _, other := range h.others {
 		searched := other.Build == s.Change.BaseBuild
 		compared := other.Change != nil && other.Change.BaseBuild == s.Change.BaseBuild

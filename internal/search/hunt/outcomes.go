@@ -24,6 +24,9 @@ func (s *State) unaccounted() []*Finding {
 
 // fileTroubles counts those of a new scenario's run. A hunt without a base does that, too, because its build may become one.
 func (h *Hunt) fileTroubles(r campaign.Result, generator string) {
+	if h.endedByTracer(r) { // that is a limit of ours, and no fault of a change
+		return
+	}
 	s := h.state
 	for _, t := range gate.Troubles(r) {
 		s.WithTrouble.add(t.Title())

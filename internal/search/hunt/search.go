@@ -29,13 +29,15 @@ func (h *Hunt) openSearch() (err error) {
 		Space: opts.Space, State: &state.State, Seed: state.Seed, Runs: state.Runs, Version: state.Version,
 		Simulated: opts.Simulated, SideBySide: opts.SideBySide, FewRuns: opts.Runs > 0, Tally: h.tally, Fits: h.fitsSearch,
 	}
-	if g := opts.Gate; g != nil && opts.Code != nil {
+	if g := opts.Gate; g != nil {
 		h.sites = g.Sites()
 		if state.Change == nil || len(state.Change.Hunks) != len(h.sites) {
 			state.Change = g.NewReport(h.sites)
 		}
 		state.Change.BaseBuild = g.Base.Sum()
-		g.Count(state.Change, h.sites, h.tally.Runs)
+		if h.tally != nil {
+			g.Count(state.Change, h.sites, h.tally.Runs)
+		}
 		search.Gate, search.Sites = g, h.sites
 	}
 	h.state.restoreShares()

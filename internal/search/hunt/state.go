@@ -179,6 +179,9 @@ func (s *State) judges(g *gate.Gate) bool {
 	if s.Change == nil || g == nil {
 		return s.Change == nil && g == nil
 	}
+	if s.Change.NotAimed != g.NotAimed || g.NotAimed != "" && s.Change.Base != g.Title { // the sums of such builds may not tell two bases apart
+		return false
+	}
 	return s.Change.Sum == g.Sum() && (s.Change.BaseBuild == "" || s.Change.BaseBuild == g.Base.Sum())
 }
 

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -13,8 +12,8 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
-	"github.com/whitewater-kv/whitewater/internal/records/problems"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
+	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -37,7 +36,7 @@ type Undecided struct {
 
 // recordUndecided counts a run without a verdict under its reason, and keeps the first run for each reason.
 func (h *Hunt) recordUndecided(r campaign.Result) error {
-	untraceable := h.opts.Space.BlackBox && endedBySimulator(r)
+	untraceable := h.endedByTracer(r)
 	switch exit := r.Exit(); {
 	case exit == reports.ExitPass || exit == reports.ExitUnknown:
 		h.failures = 0
@@ -80,9 +79,9 @@ func (h *Hunt) recordUndecided(r campaign.Result) error {
 }
 
 // Untraceable returns why a hunt with Options.UntilUntraceable has stopped, or "". More traced runs could never make it pass. One that has
-// found a bug goes on, because exact replays are then worth more.
+// found a bug goes on, because exact replays are then worth more. So does one with an open comparison, which a new hunt would forget.
 func (h *Hunt) Untraceable() string {
-	if !h.opts.UntilUntraceable || h.failed() {
+	if !h.opts.UntilUntraceable || h.failed() || len(h.state.unaccounted()) > 0 {
 		return ""
 	}
 	for _, u := range h.state.Undecided {
@@ -93,9 +92,9 @@ func (h *Hunt) Untraceable() string {
 	return ""
 }
 
-// endedBySimulator reports whether a run has met a limit of the simulation.
-func endedBySimulator(r campaign.Result) bool {
-	return r.Summary != nil && errors.As(r.Summary.Problem, new(problems.SimulatorLimit))
+// endedByTracer reports whether the store has done something in a run that can't be traced.
+func (h *Hunt) endedByTracer(r campaign.Result) bool {
+	return h.opts.Space.BlackBox && gate.EndedBySimulator(r)
 }
 
 // reasonOf names why a run has no verdict; "" = it has one. That too little happened only counts if no other check is undecided.

@@ -76,7 +76,7 @@ func TestWhatAChangeIs(t *testing.T) {
 			if err != nil {
 				t.Fatal(script, err)
 			}
-			c, err := pair.Proposal(t.Context())
+			c, err := pair.FromSource(t.Context())
 			if err != nil {
 				t.Fatal(script, err)
 			}
@@ -106,7 +106,7 @@ func TestAHuntOnMainHasTheBuildOfALaterBase(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c, err := pair.Proposal(t.Context()); err != nil || c.Base.Sum() != nightly || c.New.Sum() == nightly {
+	if c, err := pair.FromSource(t.Context()); err != nil || c.Base.Sum() != nightly || c.New.Sum() == nightly {
 		t.Errorf("only the base must have the sum %s: %v", nightly, err)
 	}
 }

@@ -23,6 +23,10 @@ func (p *Pair) Build(ctx context.Context) error {
 	if err := p.checkDifferent(ctx); err != nil {
 		return err
 	}
+	return p.buildBoth(ctx)
+}
+
+func (p *Pair) buildBoth(ctx context.Context) error {
 	if err := p.build(ctx, p.New, p.now.Store); err != nil {
 		return err
 	}
@@ -60,7 +64,7 @@ func (p *Pair) rebuild(ctx context.Context, s *scenarios.Scenario, store *target
 // checkDifferent refuses two sides that can't differ because they start one program, and warns of two that happen to be
 // the same build.
 func (p *Pair) checkDifferent(ctx context.Context) error {
-	if err := p.checkIgnoredBuild(); err != nil {
+	if err := p.CheckBuildOutput(); err != nil {
 		return err
 	}
 	old, now := p.old.Store, p.now.Store

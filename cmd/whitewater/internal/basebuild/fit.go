@@ -19,13 +19,14 @@ func (c *Proposal) GreetBase(ctx context.Context) error {
 	if old == nil {
 		return nil
 	}
-	if err := fit.Greet(ctx, c.Pair.Base, old, true); err != nil {
+	if err := fit.Greet(ctx, c.Pair.Base, old, c.Pair.runner.Simulated); err != nil {
 		return failure.Environment(err)
 	}
 	sendable := fit.Sendable(old, workloads.All)
+	mayLackRequests := old.API == "" || len(sendable) < len(fit.Sendable(now, workloads.All))
 	c.Fit = func(s *scenarios.Scenario) {
 		s.Target.Args = withoutNewSettings(s.Target.Args, old, now)
-		if old.API == "" {
+		if mayLackRequests {
 			fitLoad(&s.Load, sendable)
 		}
 	}

@@ -21,19 +21,27 @@ const largestRead = 1 << 20
 // addRead adds files that a server may read to its build.
 func addRead(b *change.Build, store *target.Store, files ...string) error {
 	for _, file := range files {
-		info, err := os.Stat(file)
-		if err != nil || !info.Mode().IsRegular() {
-			continue // only the other side has it
-		}
-		read := change.File{Path: file}
-		if info.Size() > largestRead {
-			read = change.File{Text: []byte(builds.SumOf(file))}
-		} else if read.Text, err = os.ReadFile(file); err != nil {
-			return failure.Environment(err)
-		}
 		name, _ := filepath.Rel(store.Folder, file) // it was made from that folder
-		b.Files["{here}/"+filepath.ToSlash(name)] = read
+		if err := addFile(b, "{here}/"+filepath.ToSlash(name), file); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+// addFile adds a file to a build, if it exists. A large one gets its sum as its text, and no path.
+func addFile(b *change.Build, name, file string) error {
+	info, err := os.Stat(file)
+	if err != nil || !info.Mode().IsRegular() {
+		return nil // only the other side has it
+	}
+	read := change.File{Path: file}
+	if info.Size() > largestRead {
+		read = change.File{Text: []byte(builds.SumOf(file))}
+	} else if read.Text, err = os.ReadFile(file); err != nil {
+		return failure.Environment(err)
+	}
+	b.Files[name] = read
 	return nil
 }
 

@@ -31,7 +31,7 @@ type Options struct {
 	// FewRuns says that the user has limited the number of scenarios.
 	FewRuns bool
 	Tally   *coverage.Tally // of all runs; nil = the server has no counters
-	// Gate is the change to aim at, and Sites are its hunks; nil = there is none.
+	// Gate is the change to aim at, and Sites are its hunks with counters; nil = there is none.
 	Gate  *gate.Gate
 	Sites []*gate.Site
 	// Fits reports whether there is time to run a scenario; nil = there always is.
@@ -113,7 +113,7 @@ func Open(opts Options) (*Search, error) {
 
 func (s *Search) goal() schedule.Goal {
 	switch {
-	case s.change != nil && touchesConsensus(s.change.sites):
+	case s.change != nil && (s.opts.Tally == nil || touchesConsensus(s.change.sites)): // without counters, any change may touch it
 		return schedule.ConsensusChange
 	case s.change != nil:
 		return schedule.Change
