@@ -73,7 +73,8 @@ func TestRetriesAreBlamedForTheirDuplicates(t *testing.T) {
 	)
 	for list, want := range map[string]string{"7 8 ": "", "7 7 8 ": "Retried write applied twice", "7 8 8 ": "Write applied twice"} {
 		h := parse(t, meta+retried+once+`p1 n1 [12ms 13ms] get list/1 -> "`+list+`"`)
-		r := Judge(t.Context(), h, []string{"transactions"}, Limits{})[0]
+		results := Judge(t.Context(), h, []string{"linearizable", "transactions"}, Limits{})
+		r := results[1]
 		var found Anomaly
 		for _, c := range r.Counterexample {
 			if a, _ := AnomalyOf(r.Checker, c.Kind); strings.HasSuffix(a.Title, "twice") {
@@ -81,6 +82,9 @@ func TestRetriesAreBlamedForTheirDuplicates(t *testing.T) {
 			}
 		}
 		blamed := strings.Contains(r.Why, "a retried write was applied twice: op 0")
+		if blamed != (results[0].Why == r.Why) {
+			t.Errorf("%q: the checks disagree: %s; %s", list, results[0].Why, r.Why)
+		}
 		if found.Title != want || (r.Verdict == Pass) != (want == "") || blamed != (found.ID() == RetryAppliedTwice) {
 			t.Errorf("%q: got %q, want %q: %s", list, found.Title, want, r.Why)
 		}

@@ -95,11 +95,11 @@ func (j *judging) qualify(ctx context.Context, results []Result) error {
 		}
 	})
 	for _, c := range all {
-		ops := keys[client.KeyOf(c)].ops
+		key := keys[client.KeyOf(c)]
 		_, showsRetries := AnomalyOf(c.Finding.Check, broken.RetryAppliedTwice)
-		blamed := showsRetries && client.BlameRetry(c, ops)
+		blamed := showsRetries && key.duplicate.Blame(c)
 		if !blamed {
-			client.Qualify(ctx, c, j.stream.Outline, ops, j.lim)
+			client.Qualify(ctx, c, j.stream.Outline, key.ops, j.lim)
 		}
 	}
 	for i := range results {

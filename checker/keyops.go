@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/internal/client"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -14,6 +15,8 @@ type keyOps struct {
 	proof   map[int]bool
 	until   time.Duration // of the last finding
 	crowded bool
+	// duplicate sees all operations, because the read that shows one may come after the findings.
+	duplicate client.Duplicate
 }
 
 // maxKeyOps limits the operations that are kept of one key.
@@ -29,6 +32,7 @@ func (k *keyOps) explain(c *Counterexample) {
 
 // add takes the next operation on the key.
 func (k *keyOps) add(op *history.Op) {
+	k.duplicate.Add(op)
 	if op.Call > k.until || k.crowded && !k.matters(op) {
 		return
 	}

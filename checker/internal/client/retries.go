@@ -2,7 +2,6 @@ package client
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -10,31 +9,47 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/findings/broken"
 )
 
-// BlameRetry renames a counterexample in which a list holds the element of a retried append twice, and reports whether it has. The read and
-// the append then prove the violation by themselves. ops are all operations on its key.
-func BlameRetry(c *verdict.Counterexample, ops []history.Op) bool {
-	for _, read := range c.Ops {
-		element := repeatedElement(&read)
-		i := slices.IndexFunc(ops, func(op history.Op) bool {
-			isAppend := op.Request.Kind == history.Append && op.Request.Key == read.Request.Key
-			return isAppend && op.Request.Value == element+" " && op.Result.FirstUnknown() != nil
-		})
-		if element == "" || i < 0 {
-			continue
-		}
-		write := ops[i]
-		found := verdict.OfOps(broken.RetryAppliedTwice, read.ID, write.ID)
-		found.Check, found.Keys, found.Node = c.Finding.Check, []string{read.Request.Key}, read.Answerer()
-		found.From, found.At = min(write.Call, read.Call), read.Return
-		why := fmt.Sprintf("%s: a retried write was applied twice: %s appended %s to %s, and %s read a list that has it more than once",
-			found.Kind, write.Name(), element, write.Request.Key, read.Name())
-		*c = verdict.Counterexample{
-			Name: found.Kind, Kind: found.Kind, Finding: found, Why: why, Of: c.Of,
-			Ops: verdict.InOrder([]history.Op{write, read}), Notes: []string{retryNote(&write)},
-		}
-		return true
+// Duplicate looks for a retried append whose element is in its list twice. The zero value is ready to use.
+type Duplicate struct {
+	retried     map[string]history.Op // by element
+	element     string                // "" = no duplicate was found
+	write, read history.Op
+}
+
+// Add takes the next operation on one key, in the order of their calls.
+func (d *Duplicate) Add(op *history.Op) {
+	if d.element != "" {
+		return
 	}
-	return false
+	if op.Request.Kind == history.Append && op.Result.FirstUnknown() != nil {
+		if d.retried == nil {
+			d.retried = map[string]history.Op{}
+		}
+		d.retried[strings.TrimSpace(op.Request.Value)] = *op
+	}
+	if len(d.retried) == 0 {
+		return
+	}
+	element := repeatedElement(op)
+	if write, found := d.retried[element]; found && element != "" {
+		d.element, d.write, d.read = element, write, *op
+	}
+}
+
+// Blame replaces a counterexample about the key that the duplicate may have caused, and reports whether it has. The append and the read prove
+// the violation by themselves.
+func (d *Duplicate) Blame(c *verdict.Counterexample) bool {
+	if d.element == "" || c.Finding.At < d.write.Call {
+		return false
+	}
+	found := verdict.OfOps(broken.RetryAppliedTwice, d.read.ID, d.write.ID)
+	found.Check, found.Keys = c.Finding.Check, []string{d.read.Request.Key}
+	ops := []history.Op{d.write, d.read}
+	found.Complete(ops)
+	why := fmt.Sprintf("%s: a retried write was applied twice: %s appended %s to %s, and %s read a list that has it more than once",
+		found.Kind, d.write.Name(), d.element, d.write.Request.Key, d.read.Name())
+	*c = verdict.Counterexample{Name: found.Kind, Kind: found.Kind, Finding: found, Why: why, Of: c.Of, Ops: ops, Notes: []string{retryNote(&d.write)}}
+	return true
 }
 
 // repeatedElement returns the first element that a read has found twice in a list, or "".

@@ -2,8 +2,15 @@ package main
 
 import (
 	"encoding/json"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/whitewater-kv/whitewater"
+	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/scenarios"
 	"go.etcd.io/raft/v3/raftpb"
 )
 
@@ -26,6 +33,32 @@ func TestSessions(t *testing.T) {
 		send("a", 1, 2) // a late copy
 		if got := s.data.get("list").Last.Value; got != want {
 			t.Errorf("bug %q: got %q, want %q", bug, got, want)
+		}
+	}
+}
+
+// Writes get no replies while all members take a snapshot and restart, which also changes the leader. Their retries expose either bug.
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	tier.Slow(t, "it builds the store for simulations")
+	for _, bug := range []string{"none", "snapshot-forgets-sessions", "failover-forgets-sessions"} {
+		summary := whitewater.Test(t, whitewater.Config{Target: "sessions.yaml", Simulate: 1, Change: func(s *scenarios.Scenario) {
+			gentle(s, 6*time.Second,
+				scenarios.Step{T: time.Second, For: 4 * time.Second, Do: "clients", Target: "all", Shape: "replies"},
+				scenarios.Step{T: 1500 * time.Millisecond, For: 100 * time.Millisecond, Do: "defrag", Target: "all"},
+				scenarios.Step{T: 2 * time.Second, For: 200 * time.Millisecond, Do: "kill", Target: "all"})
+			s.Load.Workloads, s.Load.Mix, s.Target.Args = []string{"list-append"}, nil, map[string]string{"bug": bug}
+			s.Load.Rate, s.Load.Clients.N, s.Load.Timeout = 40, 24, 2500*time.Millisecond
+			if bug != "none" {
+				s.Expect = scenarios.Violation
+			}
+		}})
+		tested := func(c history.Coverage) bool { return c.Name == history.ExactlyOnce && !c.Short() }
+		if !slices.ContainsFunc(summary.Coverage(), tested) {
+			t.Errorf("bug %s: no write was retried", bug)
+		}
+		if bug != "none" && !strings.HasPrefix(summary.Symptoms[0].Title, "Retried write applied twice") {
+			t.Errorf("bug %s was reported as %q", bug, summary.Symptoms[0].Title)
 		}
 	}
 }
