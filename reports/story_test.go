@@ -312,3 +312,21 @@ func TestStoryOfDiskErrors(t *testing.T) {
 		}
 	}
 }
+
+// A rolling upgrade restarts one member after another, and may not have got to the last one when the symptom appears.
+func TestStoryOfAnUpgrade(t *testing.T) {
+	h, _ := forgetful(t)
+	h.Faults = []history.Fault{{
+		Name: "upgrade", Nodes: []history.NodeID{"n1", "n2"}, Start: 2000 * ms, Active: 9000 * ms, Heal: 9000 * ms, End: 9000 * ms, TookEffect: true,
+		Effects: []history.Effect{history.Kills, history.Finishes}, Switches: []history.Switch{{Node: "n1", At: 3000 * ms}, {Node: "n2", At: 8000 * ms}},
+	}}
+	var got []string
+	for _, step := range told(h, story.Sources{}, nil).Steps {
+		if step.Kind == story.Fault || step.Kind == story.Heal {
+			got = append(got, fmt.Sprint(step.At, " ", step.Says))
+		}
+	}
+	if want := []string{"1s The fault upgrade begins to restart n1 and n2.", "2s n1 is started on the new build."}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -147,8 +147,8 @@ func (b builds) addFault(met map[Meeting]bool, f *history.Fault) {
 		met[NewFilesOpened] = true
 	default:
 		met[OldFilesOpened] = true
-		lastStop := slices.MaxFunc(f.Downtimes, func(x, y history.Downtime) int { return cmp.Compare(x.From, y.From) })
-		if len(f.Switches) == len(b.nodes) && lastStop.From <= f.Switches[0].At {
+		stopsLater := func(down history.Downtime) bool { return down.From > f.Switches[0].At }
+		if len(f.Switches) == len(b.nodes) && !slices.ContainsFunc(f.Downtimes, stopsLater) {
 			met[MetInFullRestart] = true
 		} else if !b.mixed(f.Active) {
 			met[MetInRollingUpgrade] = true

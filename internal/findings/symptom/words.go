@@ -20,6 +20,7 @@ const (
 	DiskErrors   = "disk errors"
 
 	restart               = "restart"
+	upgrade               = "upgrade"
 	shortage              = "lack of resources"
 	defragmentation       = "defragmentation"
 	killInDefragmentation = "kill in a defragmentation"
@@ -48,7 +49,7 @@ var requestWords = map[string]string{
 // includes has what else happens in a circumstance. A power failure doesn't include a kill, because a bug that needs the first is
 // another one than a bug for which the second is enough.
 var includes = map[string][]string{
-	Kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart},
+	Kill: {restart}, PowerFailure: {restart}, shortage: {restart}, DiskErrors: {restart}, upgrade: {restart},
 	killInDefragmentation: {Kill, restart, defragmentation}, killInCompaction: {Kill, restart},
 	cutAfterSnapshot: {snapshotAndCut}, cutJustAfterSnapshot: {cutAfterSnapshot, snapshotAndCut},
 	requestWords["maintain"]: {defragmentation},
@@ -132,6 +133,8 @@ func WordsFor(f *history.Fault) []string {
 	words := kindsOf(f)
 	others := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == crash })
 	switch {
+	case len(f.Switches) > 0:
+		return append(others, upgrade)
 	case f.Does(history.Defragments) && f.Does(history.Finishes):
 		return []string{defragmentation}
 	case ownKind(f) != "":

@@ -17,11 +17,19 @@ import (
 // faultsUntil returns the faults that had taken effect by a moment. Routine work, such as compactions, is among them.
 func (r *Run) faultsUntil(at time.Duration) (all []*history.Fault) {
 	for i := range r.h.Faults {
-		if f := &r.h.Faults[i]; f.TookEffect && !f.Does(history.Storms) && verdict.FaultBegin(*f) <= at {
+		if f := &r.h.Faults[i]; (f.TookEffect || len(f.Switches) > 0) && !f.Does(history.Storms) && beginOf(f) <= at {
 			all = append(all, f)
 		}
 	}
 	return all
+}
+
+// beginOf returns when a fault begins for a reader. An upgrade only counts as active once its last member is back, if that ever happens.
+func beginOf(f *history.Fault) time.Duration {
+	if len(f.Switches) > 0 {
+		return f.Start
+	}
+	return verdict.FaultBegin(*f)
 }
 
 // faults adds the faults before the symptom, and their ends. Of each kind of routine work, it adds the last.
@@ -33,7 +41,7 @@ func (t *teller) faults() {
 		slices.SortStableFunc(faults, func(a, b *history.Fault) int { return int(t.distance(b.Start) - t.distance(a.Start)) })
 	}
 	for i, f := range slices.Backward(faults) {
-		s := Step{At: verdict.FaultBegin(*f), Member: single(f.Nodes), Kind: Fault, Says: strike(f)}
+		s := Step{At: beginOf(f), Member: single(f.Nodes), Kind: Fault, Says: strike(f)}
 		if f.Beside {
 			if !routine[f.Name] {
 				t.add(t.weigh(useful-involved, len(routine), f.Nodes...), s)
@@ -59,7 +67,9 @@ func (t *teller) faults() {
 		if revived := revivedBy(f); len(revived) > 0 && f.End <= until {
 			t.add(max(filler+1, weight-earlier), Step{At: f.End, Member: single(revived), Kind: Heal, Says: restart(revived)}).fault = i + 1
 		}
-		if says := t.recovery(f); healed && says != "" {
+		if len(f.Switches) > 0 {
+			t.switches(f, i+1, until, max(filler+1, weight-earlier))
+		} else if says := t.recovery(f); healed && says != "" {
 			t.add(max(filler+1, weight-earlier), Step{At: f.Heal, Member: s.Member, Kind: Heal, Says: says}).fault = i + 1
 		} else if lasts := f.Heal - s.At; healed && lasts >= time.Millisecond {
 			s.Notes = slices.Insert(s.Notes, 0, "The fault is active for "+claims.ShowDuration(lasts)+".")
@@ -68,6 +78,19 @@ func (t *teller) faults() {
 		}
 		c := t.add(weight+1, s)
 		c.fault, c.needed = i+1, t.shrunk()
+	}
+}
+
+// switches adds a step for each member that has got another build by a moment. The number is that of the fault.
+func (t *teller) switches(f *history.Fault, number int, until time.Duration, weight int) {
+	for _, s := range f.Switches {
+		says := "%s is started on the new build."
+		if s.Back {
+			says = "%s is started on the old build."
+		}
+		if s.At <= until {
+			t.add(weight, Step{At: s.At, Member: s.Node, Kind: Heal, Says: fmt.Sprintf(says, s.Node)}).fault = number
+		}
 	}
 }
 
@@ -100,6 +123,8 @@ func strike(f *history.Fault) string {
 		return "At a checkpoint, Whitewater stops the load and heals all faults."
 	case faultnames.IsProbe(f.Name):
 		return fmt.Sprintf("Whitewater sends a burst of writes to %s.", list(f.Nodes))
+	case len(f.Switches) > 0:
+		return fmt.Sprintf("The fault %s begins to restart %s.", name(f), list(f.Nodes))
 	case f.Beside:
 		return fmt.Sprintf("The maintenance task %s runs on %s.", name(f), list(f.Nodes))
 	case len(f.Link) == 2 && f.Does(history.HoldsBack):
@@ -167,7 +192,7 @@ const recent = 500 * time.Millisecond
 
 // interrupted says what was going on when a fault struck, and what it did to messages. The quote belongs to the last sentence.
 func (t *teller) interrupted(f *history.Fault) (notes []string, quote string) {
-	begin := verdict.FaultBegin(*f)
+	begin := beginOf(f)
 	if slices.Contains(f.Nodes, f.LeaderBefore) {
 		notes = append(notes, fmt.Sprintf("%s was the leader.", f.LeaderBefore))
 	}
