@@ -27,6 +27,7 @@ type result struct {
 	Runs       int         `json:"runs"`
 	Title      string      `json:"title,omitempty"`
 	Verdict    string      `json:"verdict,omitempty"`    // only of an upgrade
+	Blamed     float64     `json:"blamed,omitempty"`     // when an upgrade's finding had been blamed on the change
 	Reproducer *reproducer `json:"reproducer,omitempty"` // nil = the finding wasn't shrunk
 	Fix        *fix        `json:"fix,omitempty"`        // nil = it wasn't measured
 	Dismissed  []string    `json:"dismissed,omitempty"`  // the titles of findings that weren't due to a real bug

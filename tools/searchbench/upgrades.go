@@ -59,7 +59,7 @@ func (o options) prepareUpgrades(ctx context.Context) error {
 
 func (o options) upgradeDir(name string) string { return filepath.Join(o.work, "upgrades", name) }
 
-// measureUpgrade runs the gate on a change until it ends by itself, or has used its CPU time.
+// measureUpgrade runs the gate on a change until it has blamed the change for a finding, or has used its CPU time.
 //
 // The budget of a hunt is real time, which says little on a busy machine. So the hunt has none, and is interrupted at the limit. It is then
 // resumed without time to search, so that it finishes its comparisons with the base, and comes to a verdict.
@@ -67,12 +67,16 @@ func (o options) measureUpgrade(ctx context.Context, dir, name string, seed int)
 	if err := os.MkdirAll(dir, 0o755); err != nil { // for the file of --json
 		return result{}, err
 	}
-	state, err := o.hunt(ctx, dir, name, seed, func(s huntState) bool { return s.Seconds >= o.searchLimit.Seconds() })
-	if err == nil && state.Interrupted {
-		state, err = o.hunt(ctx, dir, name, seed, func(huntState) bool { return false }, "--budget", "1ms")
+	state, err := o.hunt(ctx, dir, name, seed, func(s huntState) bool { return s.blamesChange() || s.Seconds >= o.searchLimit.Seconds() })
+	if err == nil && state.Interrupted && !state.blamesChange() {
+		state, err = o.hunt(ctx, dir, name, seed, huntState.blamesChange, "--budget", "1ms")
 	}
 	return judgeUpgrade(name, state, o.searchLimit), err
 }
+
+func (s huntState) blamesChange() bool { return slices.ContainsFunc(s.Findings, finding.isBlamed) }
+
+func (f finding) isBlamed() bool { return f.Blame.Verdict == "new" || f.Blame.Verdict == "likelier" }
 
 // judgeUpgrade returns the result of a concluded hunt. A bug counts as found if it showed within the limit, and was blamed on the change.
 func judgeUpgrade(name string, state huntState, limit time.Duration) result {
@@ -81,7 +85,8 @@ func judgeUpgrade(name string, state huntState, limit time.Duration) result {
 		r.Title = state.Reason
 	}
 	for _, f := range state.Findings {
-		if f.Blame.Verdict == "new" || f.Blame.Verdict == "likelier" {
+		if f.isBlamed() {
+			r.Blamed = state.Seconds
 			r.Found, r.Seconds, r.Runs, r.Title = f.FoundAfter <= limit.Seconds(), f.FoundAfter, f.FoundIn, f.Title
 			break
 		}
