@@ -121,7 +121,8 @@ func (h *Hunt) countCode(run *generate.Run) {
 		}
 	}
 	h.state.Change.Add(h.sites, run.Blocks, faults)
-	if h.state.Change.MissedBy(h.sites, run.Blocks) {
+	// An upgrade can fail before the change has run a line, and the members that have the base aren't counted.
+	if run.Scenario.Target.UpgradeFrom == "" && h.state.Change.MissedBy(h.sites, run.Blocks) {
 		h.state.markMissedChange(run.Summary.Meta.Run)
 	}
 	h.opts.Gate.Count(h.state.Change, h.sites, h.tally.Runs)
