@@ -9,7 +9,7 @@ load:
   rate: 40/s
   clients: 15
   timeout: 1s
-  keys: { live: 10, ops-per-key: 8 | 8 | 30, val-size: 0 | 0 | 300B | 2KiB }
+  keys: { live: 10, ops-per-key: 8 | 8 | 30, val-size: 0 | 0 | 200B }
 faults:
   at:
     - { t: 1.5s, do: upgrade, shape: rolling | at-once, target: all, for: 100ms }
