@@ -22,7 +22,8 @@ func (r *run) repeatMisses(ctx context.Context, s Schedule, records []*history.F
 			if step.At = (r.Now() - r.Start).Truncate(time.Millisecond); step.waits() { // its event belonged to another fault
 				step.On = ""
 			}
-			if named(step.Target) && !step.Target.proxied() && !step.KeepsLoad { // the member may have the wrong role, but a user has asked for it
+			// The member may have the wrong role. But a user may have asked for it, and later steps rely on which members have been upgraded.
+			if named(step.Target) && !step.Target.proxied() && !step.KeepsLoad && !(Schedule{step}).Needs(Releases) {
 				step.Target = ""
 			}
 			next := r.step(ctx, id, step, r.Rand.Uint64(), func() {})
@@ -41,5 +42,5 @@ func (r *run) repeatMisses(ctx context.Context, s Schedule, records []*history.F
 
 // missed reports whether a fault has failed or had no effect, and has left nothing behind. A user's command is never run twice.
 func missed(f *history.Fault) bool {
-	return f != nil && !f.Beside && f.Name != CommandFault && (f.Error != "" || !f.TookEffect) && !f.MayRemain()
+	return f != nil && !f.Beside && f.Name != CommandFault && (f.Error != "" || !f.TookEffect) && !f.MayRemain() && len(f.Switches) == 0
 }

@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -30,6 +31,22 @@ func TestMixedBuilds(t *testing.T) {
 			t.Errorf("a member was started before all were stopped: %+v", together)
 		}
 	})
+}
+
+// An upgrade that has failed is only tried again if it has changed no build, and only on its own targets.
+func TestAFailedUpgradeSparesOtherMembers(t *testing.T) {
+	for lever, attempts := range map[string]int{"n2 uses 1.51.0": 3, "start n2": 1} {
+		synctest.Test(t, func(t *testing.T) {
+			f, c := newFake(3)
+			f.broken[lever] = errors.New("it fails")
+			s := newStage()
+			s.insist = true
+			faults := s.run(t.Context(), c, "at 1s for 1s upgrade n2")
+			if len(faults) != attempts || f.releases["n1"]+f.releases["n3"] != 0 {
+				t.Errorf("if %q fails, there are %d attempts instead of %d, and the builds are %v", lever, len(faults), attempts, f.releases)
+			}
+		})
+	}
 }
 
 func TestRestartsReplaceUpgrades(t *testing.T) {
