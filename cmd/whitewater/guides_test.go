@@ -58,14 +58,17 @@ var guideSteps = map[string][]guideStep{
 		{"", 0, nil},
 		{"", 0, nil},
 		{"--budget 1h", 1, []string{ // a busy machine mustn't cut the finding's analysis short
-			`new +\d+ of \d+ runs reproduce it with the change, and 0 of \d+ without`, `place +examples/stores/raft/store\.go:244, in commit \w+\s+\(Spare\s+followers`,
-			`\+ +if !local && s\.leads\(\) \{`, `VIOLATION  the change from main \(\w+\) breaks raft-store`,
+			`new +\d+ of \d+ runs reproduce it with the change, and 0 of \d+ without`, `place +examples/stores/raft/disk\.go:21, in commit \w+\s+\(Shorten\s+a`,
+			`\+ +Snapshot .*"Snap,omitempty"`, `needs +both builds`, `VIOLATION  the change from main \(\w+\) breaks raft-store`,
 		}},
-		{"", 0, []string{`FIXED  Stale read`}},
-		{"", 0, []string{`PASS  (\d of 3 changed lines never ran; )?the change from main \S+\s+broke\s+nothing\s+that\s+was\s+tested`, `change +\d of 3 changed lines ran`, `hunt +seed 1, 8 runs`}},
+		{"", 0, []string{`FIXED  Member crashed`}},
+		{"", 0, []string{
+			`PASS  (\d of 3 changed lines never ran; )?the change from main \S+\s+broke\s+nothing\s+that\s+was\s+tested`, `change +\d of 3 changed lines ran`,
+			`hunt +seed 1, 6 runs`, `upgrades +\d runs?; those that passed had`,
+		}},
 		{"", 6, []string{
 			`CHANGED  the change from main \S+ changes \d responses? of`, `program +\w+ \w+ pk{40}`, `before +ok: true`,
-			`now +error: true, reason: "the key is too long"`, `place +examples/stores/raft/http\.go:58-61`,
+			`now +error: true, reason: "the key is too long"`, `place +examples/stores/raft/http\.go:60-63`,
 		}},
 	},
 }
