@@ -54,10 +54,13 @@ func (sp *Space) mutate(rng Random, s, other *draft) bool {
 	return true
 }
 
-// immutable reports whether a draft only works as it is. Upgrades have an order, and with other requests or more time, large values would fill
-// the store for good. A workload that draws calls must be alone.
-func (s *draft) immutable() bool {
-	return s.steps.Needs(nemesis.Releases, nemesis.Snapshots) || s.Load.Keys.ValSize >= largeValue || drawsCalls(s.Load)
+// immutable reports whether a draft only works as it is. Upgrades have an order.
+func (s *draft) immutable() bool { return s.steps.Needs(nemesis.Releases) || s.needsItsLoad() }
+
+// needsItsLoad reports whether a draft only works with its own requests. With others, or with more time, large values would fill the store
+// for good. A workload that draws calls must be alone.
+func (s *draft) needsItsLoad() bool {
+	return s.steps.Needs(nemesis.Snapshots) || s.Load.Keys.ValSize >= largeValue || drawsCalls(s.Load)
 }
 
 // drawsCalls reports whether a load has a workload that may change anything.

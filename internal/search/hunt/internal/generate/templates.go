@@ -41,7 +41,7 @@ func (sp *Space) grow(rng Random, from *template) *draft {
 	for i := range s.Faults.At {
 		s.Faults.At[i].Provoke = true
 	}
-	if !sp.adapt(rng, s) || s.immutable() && len(l.Workloads) > 0 && !sp.canSend(*l) {
+	if !sp.adapt(rng, s) || s.needsItsLoad() && len(l.Workloads) > 0 && !sp.canSend(*l) {
 		return nil
 	}
 	var staged time.Duration

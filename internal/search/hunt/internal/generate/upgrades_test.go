@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/workloads"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -30,6 +31,16 @@ func TestUpgradeScenarios(t *testing.T) {
 			if possible := rollbacks || !slices.Contains(template.first.Hunt.Needs, "downgrade"); possible && drawn < 8 || !possible && drawn > 0 {
 				t.Errorf("%s, with rollbacks %v: %d of 10 draws gave a scenario", template.name, rollbacks, drawn)
 			}
+		}
+	}
+}
+
+// A hunt that is limited to any one workload still tests upgrades.
+func TestUpgradesWithEachWorkload(t *testing.T) {
+	for _, w := range Workloads() {
+		sp := (&Space{Base: scenarios.Default(), Workloads: []workloads.Workload{w}, UpgradeFrom: "main", simulated: true}).withUpgrades()
+		if sp.drawUpgrade(newRandom(1, "test", 0), builtInTemplates("upgrades")[0]) == nil {
+			t.Errorf("there is no upgrade with the workload %s", w.Name)
 		}
 	}
 }
