@@ -48,6 +48,7 @@ type State struct {
 	Version     string    `json:"version"`         // as its members report it
 	Etcd        string    `json:"etcd,omitempty"`  // see history.Meta.Etcd
 	Space       string    `json:"space"`           // what its scenarios are drawn from
+	Setup       string    `json:"setup,omitempty"` // see setupOf; "" = the hunt is older than this field
 	Build       string    `json:"build,omitempty"` // see Options.Build; "" = not known, or not the same in all calls
 	Seed        uint64    `json:"seed"`
 	Simulated   bool      `json:"simulated"`
@@ -131,7 +132,8 @@ func (s Store) choose(opts Options) (*State, error) {
 		return nil, err
 	}
 	all = slices.DeleteFunc(all, func(h *State) bool {
-		return h.Target != opts.Target || h.Space != opts.Space.Name() || h.Simulated != opts.Simulated || !h.judges(opts.Gate)
+		otherSetup := h.Setup != "" && h.Setup != setupOf(opts)
+		return otherSetup || h.Target != opts.Target || h.Space != opts.Space.Name() || h.Simulated != opts.Simulated || !h.judges(opts.Gate)
 	})
 	if h := continuedBy(all, opts.Seed); h != nil {
 		return h, nil
@@ -140,10 +142,16 @@ func (s Store) choose(opts Options) (*State, error) {
 	harness.DrawSeed(&seeded)
 	h := &State{
 		Schema: schema, Target: opts.Target, Space: opts.Space.Name(), Seed: seeded.Seed, Simulated: opts.Simulated, Began: opts.Now.UTC(),
-		Build: opts.Build, Findings: []*Finding{}, Undecided: map[string]Undecided{},
+		Setup: setupOf(opts), Build: opts.Build, Findings: []*Finding{}, Undecided: map[string]Undecided{},
 	}
 	h.name = fmt.Sprint(h.Began.Format("20060102T150405Z"), "-", h.Seed)
 	return h, nil
+}
+
+// setupOf describes the flags that the user has given the members, and the build that they are upgraded from. A hunt's findings and runs
+// say nothing about another setup, so that can't continue it.
+func setupOf(opts Options) string {
+	return fmt.Sprint(opts.Space.Base.Target.Args, opts.Space.UpgradeFrom)
 }
 
 // continuedBy returns the hunt that a call with a seed continues, or nil. Without a seed, that is the last one if it was interrupted.

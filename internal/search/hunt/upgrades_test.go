@@ -37,3 +37,27 @@ func TestTheGateAccountsForUpgrades(t *testing.T) {
 		})
 	}
 }
+
+func TestAnotherSetupBeginsAnotherHunt(t *testing.T) {
+	x := newHunting(t)
+	x.conduct(x.open(1, 1), "3.7.0", noBugs)
+	for name, c := range map[string]struct {
+		change func(*Options)
+		runs   int
+	}{
+		"the same":     {func(*Options) {}, 1},
+		"another flag": {func(o *Options) { o.Space.Base.Target.Args = map[string]string{"max-wals": "1"} }, 0},
+		"an upgrade":   {func(o *Options) { o.Space.UpgradeFrom = "main" }, 0},
+	} {
+		opts := x.options(1, 1)
+		c.change(&opts)
+		h, err := Open(opts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.lock.Close()
+		if h.state.Runs != c.runs {
+			t.Errorf("%s: the hunt begins with %d runs, want %d", name, h.state.Runs, c.runs)
+		}
+	}
+}

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/whitewater-kv/whitewater/workloads"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
+	"github.com/whitewater-kv/whitewater/workloads"
 )
 
 // Each seed file gives scenarios that begin on the older build, and only go back to it if the store allows that.
