@@ -45,7 +45,7 @@ var downgrade = Fault{
 	Verify: runNewBuild,
 }
 
-// buildChange moves some members to a neighbouring build.
+// buildChange moves some members to a neighboring build.
 type buildChange struct {
 	*cluster.Cluster
 	hit      Hit

@@ -25,9 +25,9 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 	space, promises := opts.Space, opts.Profile("").Promises
 	space.UpgradeFrom, space.Rollbacks = named, slices.Contains(promises, history.Rollbacks)
 	if named != "" || change == nil {
+		space.Rollbacks = space.Rollbacks && basebuild.AllowsRollback(space.Base.Target, named)
 		return
 	}
-	obstacle, allowsRollback := change.Pair.UpgradeRules()
 	upgrade := *space.Base
 	upgrade.Target.UpgradeFrom = change.Pair.Pinned
 	_, unable := call.Admit(&upgrade)
@@ -38,11 +38,11 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 		opts.NoUpgrades = "--nemesis has chosen other faults; add --upgrade-from to test them, too"
 	case call.programs == hunt.OnlyPrograms:
 		opts.NoUpgrades = "--programs only leaves them out"
-	case obstacle != "":
-		opts.NoUpgrades = obstacle
+	case change.Pair.NoUpgrade != "":
+		opts.NoUpgrades = change.Pair.NoUpgrade
 	case unable != nil:
-		opts.NoUpgrades = unable.Error()
+		space.Gaps = append(space.Gaps, history.Coverage{Name: "upgrades", Needed: 1, Gap: "the base can't be upgraded to the change: " + unable.Error()})
 	default:
-		space.UpgradeFrom, space.Rollbacks = change.Pair.Pinned, space.Rollbacks && allowsRollback
+		space.UpgradeFrom, space.Rollbacks = change.Pair.Pinned, space.Rollbacks && change.Pair.AllowsRollback
 	}
 }

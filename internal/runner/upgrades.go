@@ -1,12 +1,12 @@
 package runner
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,20 +22,16 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// otherBuild is a build that members run before or after that of the scenario's target.
-type otherBuild struct{ *builds.Build }
-
 // ShareBuild has the pinned name of a build stand for it in all scenarios, also in those that test a copy of the checkout without its history.
-func (r *Runner) ShareBuild(b *builds.Build) { r.sharedBuilds.Store(b.Pinned, otherBuild{Build: b}) }
+func (r *Runner) ShareBuild(b *builds.Build) { r.sharedBuilds.Store(b.Pinned, b) }
 
 // findBuild returns the build that a name in target.upgrade-from or target.upgrades stands for. It only looks once for each target.
-func (r *Runner) findBuild(own scenarios.Target, name string) (otherBuild, error) {
+func (r *Runner) findBuild(own scenarios.Target, name string) (*builds.Build, error) {
 	if shared, found := r.sharedBuilds.Load(name); found {
-		return shared.(otherBuild), nil
+		return shared.(*builds.Build), nil
 	}
-	return readOnce(&r.otherBuilds, fmt.Sprintln(name, own.Name, own.Binary), func() (otherBuild, error) {
-		b, err := r.searchBuild(context.Background(), own, name) // all runs share the result, so none of them may cancel it
-		return otherBuild{Build: b}, err
+	return readOnce(&r.otherBuilds, fmt.Sprintln(name, own.Name, own.Binary), func() (*builds.Build, error) {
+		return r.searchBuild(context.Background(), own, name) // all runs share the result, so none of them may cancel it
 	})
 }
 
@@ -58,7 +54,7 @@ func (r *Runner) searchBuild(ctx context.Context, own scenarios.Target, name str
 }
 
 // otherBuildsOf returns those of target.upgrade-from and target.upgrades, in this order.
-func (r *Runner) otherBuildsOf(t scenarios.Target) (all []otherBuild, err error) {
+func (r *Runner) otherBuildsOf(t scenarios.Target) (all []*builds.Build, err error) {
 	for i, name := range t.OtherBuilds() {
 		b, err := r.findBuild(t, name)
 		if err != nil {
@@ -93,9 +89,12 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
 		return err
 	}
 	for _, b := range all {
+		if err := r.checkLentPrograms(b); err != nil {
+			return err
+		}
 		c.LeftOut = append(c.LeftOut, b.Warnings...)
 		if ignored := b.Source.Ignored; len(ignored) > 0 {
-			c.note("Git ignores %s, so %s has the checkout's version", strings.Join(spelling.FirstFew(ignored, 3, "and %d more"), ", "), b.title())
+			c.note("Git ignores %s, so %s has the checkout's version", strings.Join(spelling.FirstFew(ignored, 3, "and %d more"), ", "), b.Title())
 		}
 	}
 	if t.UpgradeFrom != "" {
@@ -107,18 +106,19 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
 	return nil
 }
 
-// title returns a short name for readers. It is the same on every machine, because simulated histories have it.
-func (b otherBuild) title() string {
-	const hashLength, shortHash = 40, 10
-	switch {
-	case filepath.IsAbs(b.Pinned) && filepath.Base(b.Pinned) == target.SourceFile:
-		return filepath.Base(filepath.Dir(b.Pinned))
-	case filepath.IsAbs(b.Pinned):
-		return filepath.Base(b.Pinned)
-	case len(b.Pinned) >= hashLength && b.Source.Release == "":
-		return b.Pinned[:shortHash]
+// checkLentPrograms refuses a revision that would run a program of the checkout, which it only has because Git ignores it.
+func (r *Runner) checkLentPrograms(b *builds.Build) error {
+	store, err := r.Store(b.Target.Name)
+	if err != nil || store == nil || store.Simulate.Server != "" || b.Checkout == nil {
+		return nil // storeOf reports the error
 	}
-	return path.Base(b.Pinned)
+	for _, name := range b.Source.Ignored {
+		if builds.IsProgram(b.Checkout.Root, name) {
+			return failure.Usagef("Git ignores %s, so the build %s would run the checkout's version; "+
+				"build it in a directory of its own, and name that directory", name, b.Title())
+		}
+	}
+	return nil
 }
 
 // ownTitle is the name of the target's own build, unless the scenario chooses a version of it.
@@ -143,7 +143,7 @@ func (r *Runner) storeOf(t scenarios.Target) (*target.Store, error) {
 		if err != nil {
 			return nil, aboutBuild(t, i, err)
 		}
-		all = append(all, target.Build{Name: b.title(), Store: store, Binary: b.Target.Binary})
+		all = append(all, target.Build{Name: b.Title(), Store: store, Binary: b.Target.Binary})
 	}
 	title, at := cmp.Or(t.Binary, own.Simulate.Version, ownTitle), len(all)-len(t.Upgrades)
 	if info, err := os.Stat(t.Binary); err == nil && info.IsDir() {
@@ -153,7 +153,7 @@ func (r *Runner) storeOf(t scenarios.Target) (*target.Store, error) {
 }
 
 // storeOfBuild returns a new copy of another build's store. If the build is a Compose file, the rest is that of the scenario's target file.
-func (r *Runner) storeOfBuild(own scenarios.Target, b otherBuild) (*target.Store, error) {
+func (r *Runner) storeOfBuild(own scenarios.Target, b *builds.Build) (*target.Store, error) {
 	name := b.Target.Name
 	if name == own.Name {
 		return r.Store(name)
@@ -219,16 +219,26 @@ func (r *Runner) checkOtherBuilds(store *target.Store) error {
 	}
 	for _, b := range store.Builds {
 		program := ProgramOf(b.Store)
-		isPrebuilt := b.Store.Simulate.Server == "" && strings.HasPrefix(b.Store.Command[0], "{here}/") && !strings.Contains(program, "{")
+		isPrebuilt := b.Store.Simulate.Server == "" && b.Store.Built.Server == "" && strings.HasPrefix(b.Store.Command[0], "{here}/") && !strings.Contains(program, "{")
 		switch _, missing := os.Stat(program); {
 		case b.Own:
 		case b.Binary != "" && !r.Simulated:
 			return failure.Usagef("the build %s needs --simulate, because only a simulation builds another version of a module; "+
 				"in real time, name a Git revision, or a directory with a target file", b.Name)
+		case r.startsTheSame(store.OwnBuild(), b.Store):
+			return failure.Usagef("the build %s starts the same program as the target, %s; give each build its own, and name it with {here}",
+				b.Name, b.Store.Command[0])
 		case isPrebuilt && missing != nil:
 			return failure.Usagef("the build %s has no %s, and only Go packages in simulate.server are compiled; "+
 				"build it in a directory of its own, and name that directory", b.Name, b.Store.Command[0])
 		}
 	}
 	return nil
+}
+
+// startsTheSame reports whether another build's target file is a copy of the target's that refers to nothing in its own directory.
+func (r *Runner) startsTheSame(own, other *target.Store) bool {
+	isCompiled := r.Simulated && other.Simulate.Server != ""
+	isCopy := other.Folder != own.Folder && len(own.Source) > 0 && bytes.Equal(other.Source, own.Source)
+	return isCopy && !isCompiled && other.Compose == nil && !bytes.Contains(own.Source, []byte("{here}"))
 }

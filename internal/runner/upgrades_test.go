@@ -72,3 +72,19 @@ func TestABuildThatDoesNotExist(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// A copy of the target file is no other build, unless it refers to files beside it.
+func TestAnUpgradeToTheSameProgramIsRefused(t *testing.T) {
+	top := buildsIn(t, "own")
+	if err := os.CopyFS(filepath.Join(top, "copy"), os.DirFS(filepath.Join(top, "own"))); err != nil {
+		t.Fatal(err)
+	}
+	r := new(Runner)
+	store, err := r.storeOf(scenarios.Target{Name: filepath.Join(top, "own", "target.yaml"), UpgradeFrom: filepath.Join(top, "copy")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := r.checkOtherBuilds(store); err == nil || !strings.Contains(err.Error(), "starts the same program") {
+		t.Errorf("got %v", err)
+	}
+}

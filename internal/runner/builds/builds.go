@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 
@@ -33,6 +34,20 @@ type Build struct {
 	Warnings []string
 }
 
+// Title returns a short name for readers. It is the same on every machine, because simulated histories have it.
+func (b *Build) Title() string {
+	const hashLength, shortHash = 40, 10
+	switch {
+	case filepath.IsAbs(b.Pinned) && filepath.Base(b.Pinned) == target.SourceFile:
+		return filepath.Base(filepath.Dir(b.Pinned))
+	case filepath.IsAbs(b.Pinned):
+		return filepath.Base(b.Pinned)
+	case len(b.Pinned) >= hashLength && b.Source.Release == "":
+		return b.Pinned[:shortHash]
+	}
+	return path.Base(b.Pinned)
+}
+
 // Find returns the build that a name stands for. own has the scenario's own build, and in has the inputs of that. It compiles nothing.
 func Find(ctx context.Context, own scenarios.Target, in Inputs, name string) (b *Build, err error) {
 	b = &Build{Target: own}
@@ -43,7 +58,7 @@ func Find(ctx context.Context, own scenarios.Target, in Inputs, name string) (b 
 	b.Pinned = cmp.Or(b.Source.Commit, b.Source.Release, b.Source.Path)
 	switch {
 	case errors.Is(err, revision.ErrUnknown) && dir == "":
-		return nil, failure.Usagef("not a release or a directory; for a Git revision, run this in a checkout of etcd, or name one with --binary")
+		return nil, failure.Usagef("not a release or a directory; for a Git revision, name a checkout of etcd with --binary")
 	case errors.Is(err, revision.ErrUnknown):
 	case err != nil:
 		return nil, failure.Environment(err)
@@ -82,9 +97,9 @@ func chooseStore(t *scenarios.Target, base revision.Base) error {
 	if base.Root == "" {
 		candidates = append(candidates, base.Path, filepath.Join(base.Path, t.Name))
 	}
-	for _, path := range candidates {
-		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && scenarios.IsTargetFile(path) {
-			t.Name = path
+	for _, file := range candidates {
+		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && scenarios.IsTargetFile(file) {
+			t.Name = file
 			return nil
 		}
 	}

@@ -79,6 +79,9 @@ func (e *entry) judge(later []*State) {
 		if !h.sameStore(e.hunt) || h.Space != e.hunt.Space || h.Simulated != e.hunt.Simulated { // it may not have tried what the finding needs
 			continue
 		}
+		if h.Setup != e.hunt.Setup && e.olderBuild() != "" { // it hasn't upgraded from that build
+			continue
+		}
 		if !last.hasOtherBuild(e.hunt) && h.hasOtherBuild(e.hunt) { // misses of the build with the bug say nothing about a fix
 			missed = 0
 		}

@@ -15,7 +15,7 @@ import (
 func (f *Finding) blameFacts() [][]string {
 	b := f.Blame
 	if b == nil {
-		return nil
+		return f.buildFacts()
 	}
 	return slices.Concat([][]string{{string(b.Verdict), b.Evidence()}}, f.buildFacts(), placeFacts(b.Place))
 }

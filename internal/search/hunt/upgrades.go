@@ -5,9 +5,11 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/internal/search/internal/lab"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -53,7 +55,7 @@ func (h *Hunt) upgradeNotes() [][]string {
 	}
 	text := verdict.Count(h.state.Upgrades.Runs, "run") + "; those that passed had " + strings.Join(had, "; ")
 	if !h.opts.Space.Rollbacks {
-		text += "; rollbacks aren't promised, so they weren't tested"
+		text += "; rollbacks weren't tested"
 	}
 	return [][]string{{"upgrades", text}}
 }
@@ -65,10 +67,21 @@ func (h *Hunt) separateBuilds(l *lab.Lab, f *Finding) {
 	}
 }
 
-// buildFacts says whether a finding needs both builds.
+// olderBuild returns the build on which the members of a finding's scenario start, or "" if that is the target's own.
+func (f *Finding) olderBuild() string {
+	if s, err := f.Parse(); err == nil {
+		return s.Target.UpgradeFrom
+	}
+	return ""
+}
+
+// buildFacts says whether a finding needs both builds, or only the older one.
 func (f *Finding) buildFacts() [][]string {
+	if s, err := f.Parse(); err == nil && s.Target.UpgradeFrom != "" && !harness.ExactSchedule(s).Needs(nemesis.Releases) {
+		return [][]string{{"needs", "only the older build: the target's own never runs in this scenario"}}
+	}
 	if f.Blame == nil || f.Blame.Builds != gate.BothBuilds {
 		return nil
 	}
-	return [][]string{{"needs", "both builds: the same scenario doesn't show it with only the base, or with only the change"}}
+	return [][]string{{"needs", "both builds: the same scenario passes with only the change"}}
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 )
@@ -25,7 +26,7 @@ func Across(builds []Build) *Store {
 	s := *builds[0].Store
 	s.Builds = builds
 	own := s.OwnBuild()
-	s.Name, s.Doc, s.Source, s.Faults, s.Promises = own.Name, own.Doc, own.Source, own.Faults, own.Promises
+	s.Name, s.Doc, s.Source, s.Faults, s.Promises = own.Name, own.Doc, own.Source, own.Faults, commonPromises(own, builds)
 	s.SnapshotAfter, s.Presets, s.Events = own.SnapshotAfter, own.Presets, own.Events
 	s.Ports, s.PortNumbers = slices.Clone(s.Ports), maps.Clone(s.PortNumbers)
 	for _, b := range builds[1:] {
@@ -37,6 +38,14 @@ func Across(builds []Build) *Store {
 		s.addPorts(other)
 	}
 	return &s
+}
+
+// commonPromises returns what a cluster promises whose members have several builds. The build under test says whether they can meet.
+func commonPromises(own *Store, builds []Build) []string {
+	return slices.DeleteFunc(slices.Clone(own.Promises), func(promise string) bool {
+		lacksIt := func(b Build) bool { return !slices.Contains(b.Store.Promises, promise) }
+		return promise != history.RollingUpgrades && promise != history.Rollbacks && slices.ContainsFunc(builds, lacksIt)
+	})
 }
 
 // addPorts has members reserve the ports of another build, too.

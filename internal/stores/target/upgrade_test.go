@@ -114,3 +114,13 @@ func TestBuildsThatCannotMeet(t *testing.T) {
 		}
 	}
 }
+
+// The old build's requests have no sequence numbers, so a retry would be applied twice.
+func TestANewPromiseDoesNotBindOldMembers(t *testing.T) {
+	old, next := store(), store()
+	old.Promises, next.Promises = []string{"posix"}, []string{"posix", history.ExactlyOnce, history.RollingUpgrades}
+	s := Across([]Build{{Name: "old", Store: old}, {Name: "next", Store: next, Own: true}})
+	if want := []string{"posix", history.RollingUpgrades}; !slices.Equal(s.Promises, want) {
+		t.Errorf("the cluster promises %v, want %v", s.Promises, want)
+	}
+}

@@ -26,6 +26,9 @@ type Pair struct {
 	Warnings  []string
 	// Pinned stands for the base as target.upgrade-from, whichever copy of the checkout the scenario tests.
 	Pinned string
+	// NoUpgrade says why etcd's own rules forbid an upgrade from the base; "" = they don't.
+	NoUpgrade      string
+	AllowsRollback bool // by those rules
 
 	runner   *runner.Runner
 	base     revision.Base
@@ -80,6 +83,7 @@ func (p *Pair) resolve(ctx context.Context, name string) error {
 	}
 	p.Base.Target, p.Pinned, p.Warnings = found.Target, found.Pinned, found.Warnings
 	p.base, p.checkout = found.Source, found.Checkout
+	p.NoUpgrade, p.AllowsRollback = upgradeRules(p.Base.Target, p.New.Target) // compiling a checkout replaces it by its binary
 	p.runner.ShareBuild(found)
 	return nil
 }

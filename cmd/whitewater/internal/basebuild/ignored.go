@@ -4,20 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/runner"
+	"github.com/whitewater-kv/whitewater/internal/runner/builds"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
-)
-
-var (
-	// programExtensions are those of the files that an interpreter or a loader runs.
-	programExtensions = strings.Fields(".beam .cjs .class .dll .dylib .exe .jar .js .lua .mjs .pex .phar .php .py .pyz .rb .so .ts .war .wasm")
-	// dependencyDirectories have downloaded packages, or caches that an interpreter keeps up to date.
-	dependencyDirectories = strings.Fields("node_modules site-packages .venv venv vendor __pycache__")
 )
 
 // CheckBuildOutput refuses a revision of a store that needs a build which Whitewater can't do.
@@ -57,7 +50,7 @@ func (p *Pair) checkIgnoredBuild() error {
 	for _, file := range p.now.Named {
 		name := revision.Below(p.checkout.Root, file)
 		compared[name] = true
-		if slices.Contains(p.base.Ignored, name) && isProgram(p.checkout.Root, name) {
+		if slices.Contains(p.base.Ignored, name) && builds.IsProgram(p.checkout.Root, name) {
 			programs = append(programs, name)
 		}
 	}
@@ -67,15 +60,4 @@ func (p *Pair) checkIgnoredBuild() error {
 	}
 	return failure.Usagef("--base %s: Git ignores %s, so both sides would run the checkout's version, and the change to %s wouldn't be compared; %s",
 		p.Title, some(programs), some(sources), p.buildAdvice())
-}
-
-// isProgram reports whether a file below the root of a checkout is code that can be run, and isn't a dependency.
-func isProgram(root, name string) bool {
-	for dir := range strings.SplitSeq(name, "/") {
-		if slices.Contains(dependencyDirectories, dir) {
-			return false
-		}
-	}
-	info, err := os.Stat(filepath.Join(root, name))
-	return err == nil && (info.Mode()&0o111 != 0 || slices.Contains(programExtensions, filepath.Ext(name)))
 }

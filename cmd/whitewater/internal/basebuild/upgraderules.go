@@ -6,18 +6,31 @@ import (
 	"path/filepath"
 	"regexp"
 
+	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// UpgradeRules applies etcd's own rules: it is upgraded by at most one minor version, and only goes back to the previous one as a whole
-// cluster, by a procedure of its own. obstacle says why the base can't be upgraded to the new build; "" = it can.
-func (p *Pair) UpgradeRules() (obstacle string, allowsRollback bool) {
-	if !traits.Of(p.New.Target.Name).Has(traits.EtcdServer) {
+// AllowsRollback reports whether a target's members may go back to the build with a name, as far as etcd's own rules are concerned.
+func AllowsRollback(t scenarios.Target, name string) bool {
+	var older scenarios.Target
+	if scenarios.Minor(name) > 0 {
+		older.Etcd = name
+	} else if name != cluster.BuiltIn {
+		older.Binary = name
+	}
+	_, allowed := upgradeRules(older, t)
+	return allowed
+}
+
+// upgradeRules applies etcd's own rules: it is upgraded by at most one minor version, and only goes back to the previous one as a whole
+// cluster, by a procedure of its own. obstacle says why one build can't be upgraded to the other; "" = it can.
+func upgradeRules(older, newer scenarios.Target) (obstacle string, allowsRollback bool) {
+	if !traits.Of(newer.Name).Has(traits.EtcdServer) {
 		return "", true
 	}
-	switch from, to := minorOf(p.Base.Target), minorOf(p.New.Target); {
+	switch from, to := minorOf(older), minorOf(newer); {
 	case from == 0 || to == 0:
 		return "the version of etcd is only known for a release or a checkout", false
 	case to < from || to > from+1:
