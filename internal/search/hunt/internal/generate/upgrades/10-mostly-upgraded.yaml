@@ -1,5 +1,4 @@
-# The cluster stays mixed without faults for longer than a member may fail its clients. Builds that replicate well may still
-# fail at what they ask of each other for a client.
+# Most members have the new build for as long as in mixed-for-long, so that it may lead an old member.
 version: 1
 hunt: { presets: [quick-elections] }
 target: { nodes: 3 }
@@ -14,4 +13,4 @@ load:
   keys: { live: 10, ops-per-key: 8, val-size: 0 }
 faults:
   at:
-    - { t: 1.5s, do: upgrade, target: follower | majority, for: 100ms }
+    - { t: 1.5s, do: upgrade, target: majority, for: 100ms }
