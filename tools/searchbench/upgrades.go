@@ -59,6 +59,9 @@ func (o options) prepareUpgrades(ctx context.Context) error {
 
 func (o options) upgradeDir(name string) string { return filepath.Join(o.work, "upgrades", name) }
 
+// blameLimit is the CPU time after the search in which a hunt must finish its comparisons.
+const blameLimit = 2 * time.Minute
+
 // measureUpgrade runs the gate on a change until it has blamed the change for a finding, or has used its CPU time.
 //
 // The budget of a hunt is real time, which says little on a busy machine. So the hunt has none, and is interrupted at the limit. It is then
@@ -67,9 +70,12 @@ func (o options) measureUpgrade(ctx context.Context, dir, name string, seed int)
 	if err := os.MkdirAll(dir, 0o755); err != nil { // for the file of --json
 		return result{}, err
 	}
-	state, err := o.hunt(ctx, dir, name, seed, func(s huntState) bool { return s.blamesChange() || s.Seconds >= o.searchLimit.Seconds() })
+	until := func(limit time.Duration) func(huntState) bool {
+		return func(s huntState) bool { return s.blamesChange() || s.Seconds >= limit.Seconds() }
+	}
+	state, err := o.hunt(ctx, dir, name, seed, until(o.searchLimit))
 	if err == nil && state.Interrupted && !state.blamesChange() {
-		state, err = o.hunt(ctx, dir, name, seed, huntState.blamesChange, "--budget", "1ms")
+		state, err = o.hunt(ctx, dir, name, seed, until(o.searchLimit+blameLimit), "--budget", "1ms")
 	}
 	return judgeUpgrade(name, state, o.searchLimit), err
 }
