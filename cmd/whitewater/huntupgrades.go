@@ -30,7 +30,7 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 	}
 	upgrade := *space.Base
 	upgrade.Target.UpgradeFrom = change.Pair.Pinned
-	_, unable := call.Admit(&upgrade)
+	store, unable := call.Admit(&upgrade)
 	switch {
 	case !slices.Contains(promises, history.RollingUpgrades):
 		opts.NoUpgrades = "the target file lacks promises: [" + history.RollingUpgrades + "]"
@@ -42,6 +42,8 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 		opts.NoUpgrades = change.Pair.NoUpgrade
 	case unable != nil:
 		space.Gaps = append(space.Gaps, history.Coverage{Name: "upgrades", Needed: 1, Gap: "the base can't be upgraded to the change: " + unable.Error()})
+	case store != nil && call.StartsTheSame(store.OwnBuild(), store.EachBuild()[0]):
+		opts.NoUpgrades = "the members of both builds start the same program"
 	default:
 		space.UpgradeFrom, space.Rollbacks = change.Pair.Pinned, space.Rollbacks && change.Pair.AllowsRollback
 	}

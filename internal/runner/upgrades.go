@@ -225,7 +225,7 @@ func (r *Runner) checkOtherBuilds(store *target.Store) error {
 		case b.Binary != "" && !r.Simulated:
 			return failure.Usagef("the build %s needs --simulate, because only a simulation builds another version of a module; "+
 				"in real time, name a Git revision, or a directory with a target file", b.Name)
-		case r.startsTheSame(store.OwnBuild(), b.Store):
+		case r.StartsTheSame(store.OwnBuild(), b.Store):
 			return failure.Usagef("the build %s starts the same program as the target, %s; give each build its own, and name it with {here}",
 				b.Name, b.Store.Command[0])
 		case isPrebuilt && missing != nil:
@@ -236,9 +236,10 @@ func (r *Runner) checkOtherBuilds(store *target.Store) error {
 	return nil
 }
 
-// startsTheSame reports whether another build's target file is a copy of the target's that refers to nothing in its own directory.
-func (r *Runner) startsTheSame(own, other *target.Store) bool {
+// StartsTheSame reports whether another build's target file is a copy of the target's, and its members use nothing from its directory.
+func (r *Runner) StartsTheSame(own, other *target.Store) bool {
 	isCompiled := r.Simulated && other.Simulate.Server != ""
 	isCopy := other.Folder != own.Folder && len(own.Source) > 0 && bytes.Equal(other.Source, own.Source)
-	return isCopy && !isCompiled && other.Compose == nil && !bytes.Contains(own.Source, []byte("{here}"))
+	usesOwnFiles := strings.Contains(fmt.Sprint(own.Command, own.FirstArgs, own.JoinArgs, own.RestartArgs, own.Env, own.Files), "{here}")
+	return isCopy && !isCompiled && !usesOwnFiles && other.Compose == nil && own.Command[0] == other.Command[0]
 }
