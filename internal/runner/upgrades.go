@@ -92,6 +92,10 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
 		if err := r.checkLentPrograms(b); err != nil {
 			return err
 		}
+		if r.namesSameFiles(ctx, *t, b.Target) {
+			c.note("the programs and files that the target file names are the same in %s, so the upgrade only counts if they load other files; "+
+				"if they are compiled, rebuild them", b.Title())
+		}
 		c.LeftOut = append(c.LeftOut, b.Warnings...)
 		if ignored := b.Source.Ignored; len(ignored) > 0 {
 			c.note("Git ignores %s, so %s has the checkout's version", strings.Join(spelling.FirstFew(ignored, 3, "and %d more"), ", "), b.Title())
@@ -104,6 +108,17 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
 		t.Upgrades[i] = b.Pinned
 	}
 	return nil
+}
+
+// namesSameFiles reports whether two builds that Whitewater doesn't compile have the same target file, and the same files that it names.
+func (r *Runner) namesSameFiles(ctx context.Context, own, other scenarios.Target) bool {
+	store, _ := r.Store(own.Name) // storeOf reports any error
+	if store == nil || store.Simulate.Server != "" || store.Compose != nil {
+		return false
+	}
+	ours, err := builds.InputsOf(ctx, r, own)
+	theirs, otherErr := builds.InputsOf(ctx, r, other)
+	return err == nil && otherErr == nil && ours.SameSetup(theirs)
 }
 
 // checkLentPrograms refuses a revision that would run a program of the checkout, which it only has because Git ignores it.

@@ -131,3 +131,9 @@ func SumOf(file string) string {
 	}
 	return fmt.Sprintf("%x", sum.Sum(nil))
 }
+
+// SameSetup reports whether two builds have the same target file, and the same files that it names.
+func (in Inputs) SameSetup(other Inputs) bool {
+	sameText := func(a, b string) bool { return SumOf(a) == SumOf(b) }
+	return in.Store == nil || bytes.Equal(in.Store.Source, other.Store.Source) && slices.EqualFunc(in.Named, other.Named, sameText)
+}

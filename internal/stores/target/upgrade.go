@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/container"
@@ -100,7 +102,11 @@ func (p *prober) notePrograms() string {
 	if err != nil || programs == "" {
 		return ""
 	}
-	programs += fmt.Sprint(p.files.Load())
+	if given := p.files.Load(); given != nil {
+		installed := maps.Clone(*given)
+		maps.DeleteFunc(installed, func(name, _ string) bool { return strings.HasPrefix(name, inData) }) // an upgrade leaves those as they are
+		programs += fmt.Sprint(installed)
+	}
 	p.programs.Store(started.Place, programs)
 	return programs
 }

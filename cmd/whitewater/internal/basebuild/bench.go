@@ -1,7 +1,6 @@
 package basebuild
 
 import (
-	"bytes"
 	"context"
 	"debug/buildinfo"
 	"fmt"
@@ -68,7 +67,7 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 		return err
 	}
 	old, now := p.old.Store, p.now.Store
-	sameSetup := p.sameSetup()
+	sameSetup := p.now.SameSetup(p.old)
 	if now != nil && !p.runner.Simulated && old.Command[0] == now.Command[0] && !strings.Contains(now.Command[0], "{here}") {
 		if sameSetup && !strings.Contains(fmt.Sprint(now.Command, now.Env), "{here}") { // an interpreter would get its script there
 			return failure.Usagef("--base %s: both sides would start the same program, %s; build each side in its own directory, start the command field with "+
@@ -87,10 +86,4 @@ func (p *Pair) checkDifferent(ctx context.Context) error {
 		p.warn("both sides are the same build, so any difference is noise")
 	}
 	return nil
-}
-
-// sameSetup reports whether both sides have the same target file, and the same files that it names.
-func (p *Pair) sameSetup() bool {
-	sameText := func(a, b string) bool { return builds.SumOf(a) == builds.SumOf(b) }
-	return p.now.Store == nil || bytes.Equal(p.old.Store.Source, p.now.Store.Source) && slices.EqualFunc(p.old.Named, p.now.Named, sameText)
 }
