@@ -26,7 +26,7 @@ func (r *Runner) fit(ctx context.Context, req *Request, c *Checked, written *sce
 	s := c.Scenario
 	hasNewBuilds := !slices.Equal(written.Target.OtherBuilds(), s.Target.OtherBuilds())
 	if !req.Anywhere {
-		if err := r.pinBuilds(ctx, c); err != nil {
+		if err := r.pinBuilds(ctx, c, hasNewBuilds); err != nil {
 			return err
 		}
 	}

@@ -74,8 +74,9 @@ func aboutBuild(t scenarios.Target, i int, err error) error {
 	return fmt.Errorf("%s %s: %w", field, t.OtherBuilds()[i], err)
 }
 
-// pinBuilds gives a scenario's other builds names that mean the same when the run is repeated.
-func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
+// pinBuilds gives a scenario's other builds names that mean the same when the run is repeated. requested says that a flag has named them.
+// Otherwise, one may be the target's own build, as for a regression test after its change was reverted.
+func (r *Runner) pinBuilds(ctx context.Context, c *Checked, requested bool) error {
 	t := &c.Scenario.Target
 	if !t.HasOtherBuilds() || !traits.Of(t.Name).Has(traits.Processes) {
 		return nil
@@ -88,7 +89,10 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked) error {
 	if err != nil {
 		return err
 	}
-	for _, b := range all {
+	for i, b := range all {
+		if requested && b.IsOwn(ctx, *t) {
+			return aboutBuild(*t, i, failure.Usagef("that is the target's own build, so an upgrade would change nothing; name another one"))
+		}
 		if err := r.checkLentPrograms(b); err != nil {
 			return err
 		}

@@ -48,6 +48,20 @@ func (b *Build) Title() string {
 	return path.Base(b.Pinned)
 }
 
+// IsOwn reports whether the build is that of a target file itself: the same file, or a revision that the checkout doesn't differ from.
+func (b *Build) IsOwn(ctx context.Context, own scenarios.Target) bool {
+	if !scenarios.IsTargetFile(own.Name) {
+		return false
+	}
+	if b.Checkout != nil && b.Source.Commit != "" {
+		changed, err := b.Checkout.Changed(ctx)
+		return err == nil && len(changed) == 0
+	}
+	ours, err := os.Stat(own.Name)
+	theirs, otherErr := os.Stat(b.Target.Name)
+	return err == nil && otherErr == nil && os.SameFile(ours, theirs) && b.Target.Binary == own.Binary
+}
+
 // Find returns the build that a name stands for. own has the scenario's own build, and in has the inputs of that. It compiles nothing.
 func Find(ctx context.Context, own scenarios.Target, in Inputs, name string) (b *Build, err error) {
 	b = &Build{Target: own}
