@@ -24,8 +24,8 @@ func withSessions() program.Client {
 		}
 		return program.Result{}, nil
 	}
-	c.GetList = func(context.Context, program.Target, string) (program.Result, error) {
-		return program.Result{List: list}, nil
+	c.GetList = func(context.Context, program.Target, string) ([]string, program.Result, error) {
+		return list, program.Result{}, nil
 	}
 	return c
 }

@@ -27,8 +27,9 @@ type Client struct {
 	CAS func(ctx context.Context, t Target, key, expected, value string) (Result, error)
 	// Append adds an element to the end of a list, which is empty at first. An element is a number, and lists have keys of their own.
 	Append func(ctx context.Context, t Target, key, element string) (Result, error)
-	// GetList reads a list, and sets List. Set both Append and GetList, or neither.
-	GetList func(ctx context.Context, t Target, key string) (Result, error)
+	// GetList returns the elements of a list in order. Its Result only needs revisions, if the store has them. Set both Append and GetList,
+	// or neither.
+	GetList func(ctx context.Context, t Target, key string) ([]string, Result, error)
 	// ExactlyOnce says that Put, Delete, CAS, and Append send the numbers of SessionOf to the store. If the target file promises exactly-once,
 	// a write with an unknown outcome is then retried with the same numbers, at any member.
 	ExactlyOnce bool
@@ -114,9 +115,6 @@ type Result struct {
 	Value   string // that was read
 	Swapped bool   // CAS wrote the key
 	Aborted bool   // a CAS by version wrote nothing, which doesn't show that the key has another value
-
-	// List has the elements that GetList has read, in order.
-	List []string
 
 	// Revision is for stores that number their changes: the number of a write, or of the store's last change when it answered anything else.
 	// Modified is the number of the last change of the key that was read. Both are optional. A CAS that didn't swap may only set Revision if

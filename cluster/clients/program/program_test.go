@@ -118,9 +118,9 @@ func TestBadInput(t *testing.T) {
 		}
 	}
 	half := testClient()
-	half.GetList = half.Get
+	half.Append = half.Put
 	if err := Serve(strings.NewReader(""), io.Discard, half); err == nil {
-		t.Error("a client with GetList but without Append was accepted")
+		t.Error("a client with Append but without GetList was accepted")
 	}
 	if err := Serve(strings.NewReader(""), io.Discard, Client{}); err == nil {
 		t.Error("a client without Get and Put was accepted")

@@ -119,8 +119,8 @@ func (s *server) operate(ctx context.Context, r request) (line, error) {
 		res, err := c.Append(ctx, t, r.Key, strings.TrimSuffix(element, " "))
 		return res.with(line{}), err
 	case "read-list":
-		res, err := c.GetList(ctx, t, r.Key)
-		res.Found, res.Value = len(res.List) > 0, strings.Join(res.List, " ")+" "
+		list, res, err := c.GetList(ctx, t, r.Key)
+		res.Found, res.Value = len(list) > 0, strings.Join(list, " ")+" "
 		return res.with(res.pair()), err
 	case "local-read":
 		res, err := c.GetLocal(ctx, t, r.Key)

@@ -106,7 +106,7 @@ func TestTypes(t *testing.T) {
 	has[program.Client](t, "Append CAS Delete ExactlyOnce Get GetList GetLocal Put Status Watch")
 	has[program.Event](t, "")
 	has[program.Member](t, "")
-	has[program.Result](t, "Aborted Found List Modified Revision Swapped Value")
+	has[program.Result](t, "Aborted Found Modified Revision Swapped Value")
 	has[program.Session](t, "Client Sequence")
 	has[program.Status](t, "Leader")
 	has[program.TLSFiles](t, "")
