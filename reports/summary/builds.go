@@ -219,8 +219,12 @@ func (s *Summary) buildParts() (parts []string) {
 			nodes = append(nodes, change.Node)
 		}
 		slices.Sort(nodes)
-		first := f.Switches[0]
-		parts = append(parts, fmt.Sprintf("%s on %s from %s", Clip(first.To, 60), verdict.NodeList(nodes), s.Moment(first.At)))
+		first, last := s.Moment(f.Switches[0].At), s.Moment(f.Switches[len(f.Switches)-1].At)
+		when := "from " + first
+		if last != first {
+			when = "from " + first + ", the last of them from " + last
+		}
+		parts = append(parts, fmt.Sprintf("%s on %s %s", Clip(f.Switches[0].To, 60), verdict.NodeList(nodes), when))
 	}
 	return parts
 }
