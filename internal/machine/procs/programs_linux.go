@@ -25,6 +25,9 @@ func (p *Process) Programs() string {
 		}
 		directory, _ := os.Readlink(dir + "cwd") // these need the same permission
 		args, _ := os.ReadFile(dir + "cmdline")
+		if isTitle(string(args)) {
+			return ""
+		}
 		env, _ := os.ReadFile(dir + "environ")
 		all = append(all, fmt.Sprintf("%q %q %q %q", executable, directory, args, env))
 	}
@@ -33,4 +36,10 @@ func (p *Process) Programs() string {
 	}
 	slices.Sort(all)
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(all, "\n"))))
+}
+
+// isTitle reports whether a process has overwritten its arguments with a title, as Redis does. That hides which files it was given.
+func isTitle(cmdline string) bool {
+	cmdline = strings.TrimRight(cmdline, "\x00 ")
+	return strings.Contains(cmdline, " ") && !strings.Contains(cmdline, "\x00")
 }

@@ -9,7 +9,7 @@ import (
 
 var (
 	// programExtensions are those of the files that an interpreter or a loader runs.
-	programExtensions = strings.Fields(".beam .cjs .class .dll .dylib .exe .jar .js .lua .mjs .pex .phar .php .py .pyz .rb .so .ts .war .wasm")
+	programExtensions = strings.Fields(".bash .beam .cjs .class .dll .dylib .exe .jar .js .lua .mjs .pex .phar .php .pl .py .pyz .rb .sh .so .ts .war .wasm")
 	// dependencyDirectories have downloaded packages, or caches that an interpreter keeps up to date.
 	dependencyDirectories = strings.Fields("node_modules site-packages .venv venv vendor __pycache__")
 )

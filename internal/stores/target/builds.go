@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
@@ -93,6 +94,11 @@ func (s *Store) CheckUpgrade(other *Store) error {
 	for _, name := range s.Ports {
 		if slices.Contains(other.Ports, name) && s.PortNumbers[name] != other.PortNumbers[name] {
 			return fmt.Errorf("the builds give the port %q different numbers, but members keep their ports", name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
+		if strings.HasPrefix(name, inData) && s.Files[name] != other.Files[name] {
+			return fmt.Errorf("the builds differ in the file %s, but an upgrade leaves the data directory as it is; put the file beside it", name)
 		}
 	}
 	if s.Compose != nil {

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/container"
@@ -102,11 +100,7 @@ func (p *prober) notePrograms() string {
 	if err != nil || programs == "" {
 		return ""
 	}
-	if given := p.files.Load(); given != nil {
-		installed := maps.Clone(*given)
-		maps.DeleteFunc(installed, func(name, _ string) bool { return strings.HasPrefix(name, inData) }) // an upgrade leaves those as they are
-		programs += fmt.Sprint(installed)
-	}
+	programs += fmt.Sprint(p.files.Load())
 	p.programs.Store(started.Place, programs)
 	return programs
 }

@@ -124,3 +124,12 @@ func TestANewPromiseDoesNotBindOldMembers(t *testing.T) {
 		t.Errorf("the cluster promises %v, want %v", s.Promises, want)
 	}
 }
+
+// Members would never get the new file, so their upgrade would say nothing about it.
+func TestAChangedFileInTheDataDirectoryIsRefused(t *testing.T) {
+	old, next := store(), store()
+	old.Files, next.Files = map[string]string{"{data}/kv.conf": "old"}, map[string]string{"{data}/kv.conf": "new"}
+	if err := next.CheckUpgrade(old); err == nil || !strings.Contains(err.Error(), "{data}/kv.conf") {
+		t.Errorf("got %v", err)
+	}
+}
