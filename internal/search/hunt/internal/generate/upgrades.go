@@ -28,7 +28,17 @@ type upgrades struct {
 	templates []*template
 }
 
-func newUpgrades(s *Search) Generator { return upgrades{stateless{s}, builtInTemplates("upgrades")} }
+func newUpgrades(s *Search) Generator { return upgrades{stateless{s}, upgradeTemplates(s.space.Nodes)} }
+
+// upgradeTemplates returns the seed files. Those that work with any number of members get the given one; 0 = it is drawn.
+func upgradeTemplates(nodes int) (all []*template) {
+	for _, shared := range builtInTemplates("upgrades") {
+		t := *shared
+		t.fitSize(nodes)
+		all = append(all, &t)
+	}
+	return all
+}
 
 func (g upgrades) Propose(rng Random) []Candidate {
 	if g.space.UpgradeFrom == "" || !g.knowsPace() {

@@ -44,3 +44,16 @@ func TestUpgradesWithEachWorkload(t *testing.T) {
 		}
 	}
 }
+
+func TestUpgradesOfASingleMember(t *testing.T) {
+	sp := (&Space{Base: scenarios.Default(), Workloads: Workloads(), UpgradeFrom: "main", Rollbacks: true, Nodes: 1}).withUpgrades()
+	var possible []string
+	for _, template := range upgradeTemplates(sp.Nodes) {
+		if sp.drawUpgrade(newRandom(1, "test", 0), template) != nil {
+			possible = append(possible, template.name)
+		}
+	}
+	if want := []string{"02-all-at-once", "04-rolling", "05-rollback"}; !slices.Equal(possible, want) {
+		t.Errorf("the possible seed files are %v, want %v", possible, want)
+	}
+}

@@ -2,7 +2,6 @@
 # and entries after it. A second start shows whether a conversion of the files has lasted.
 version: 1
 hunt: { weight: 2, presets: [quick-elections, occasional-snapshots] }
-target: { nodes: 3 | 3 | 1 }
 load:
   workload: register
   mix: { read: 30, write: 60 }

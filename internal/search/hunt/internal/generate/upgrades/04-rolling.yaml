@@ -1,7 +1,6 @@
 # An ordinary rolling upgrade, with whatever settings the hunt draws. Without snapshots, the new build applies the old one's whole log again.
 version: 1
 hunt: { weight: 1.5, presets: [quick-elections] }
-target: { nodes: 3 | 3 | 3 | 5 | 1 }
 load:
   workload: register
   mix: { read: 30, write: 60 }

@@ -2,7 +2,6 @@
 # builds have written.
 version: 1
 hunt: { weight: 2, needs: [downgrade], presets: [quick-elections, frequent-snapshots] }
-target: { nodes: 3 | 3 | 1 }
 load:
   workload: register
   mix: { read: 30, write: 60 }
