@@ -106,6 +106,6 @@ func (s *State) overrunCoverage() []history.Coverage {
 	if s.Simulated {
 		gap += ", perhaps because of a livelock"
 	}
-	gap += "; continue the hunt for a verdict"
+	gap += "; continuing the hunt repeats such runs"
 	return []history.Coverage{{Name: "finished-runs", Needed: s.Runs + len(s.Overruns), Got: s.Runs, Optional: true, Gap: gap}}
 }

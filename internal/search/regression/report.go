@@ -35,7 +35,7 @@ func (t *Test) Reason() string {
 	case t.Rate.Runs == 0:
 		return "no run reached a verdict on it"
 	case t.unchanged:
-		return seeds + " didn't reproduce it, but the store hasn't changed, so a fix isn't confirmed"
+		return seeds + " didn't reproduce it, but the files that the store is known to use haven't changed, so a fix isn't confirmed"
 	case t.oftenUnjudged():
 		return fmt.Sprintf("%s didn't reproduce it, but %d more had no verdict, so a fix isn't confirmed", seeds, t.unjudged)
 	case t.Scenario.Finding.Simulated != t.Simulated:
