@@ -74,7 +74,7 @@ func TestARunThatTheBudgetCutsOffIsNotForgotten(t *testing.T) {
 			exit   int
 			want   string
 		}{
-			{2 * time.Minute, reports.ExitUnknown, "1 run didn't finish in time; continue"},
+			{2 * time.Minute, reports.ExitUnknown, "1 run didn't finish in time; continuing the hunt"},
 			{10 * time.Minute, reports.ExitViolation, "Lost write"},
 		} {
 			end := time.Now().Add(call.budget)
