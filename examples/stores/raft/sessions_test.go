@@ -48,7 +48,8 @@ func TestRetries(t *testing.T) {
 				scenarios.Step{T: 1500 * time.Millisecond, For: 100 * time.Millisecond, Do: "defrag", Target: "all"},
 				scenarios.Step{T: 2 * time.Second, For: 200 * time.Millisecond, Do: "kill", Target: "all"})
 			s.Load.Workloads, s.Load.Mix, s.Target.Args = []string{"list-append"}, nil, map[string]string{"bug": bug}
-			s.Load.Rate, s.Load.Clients.N, s.Load.Timeout = 40, 24, 2500*time.Millisecond
+			// A client can't connect during the fault, so there are few enough for each to have sent a request before it.
+			s.Load.Rate, s.Load.Clients.N, s.Load.Timeout = 60, 7, 2500*time.Millisecond
 			if bug != "none" {
 				s.Expect = scenarios.Violation
 			}
@@ -57,8 +58,8 @@ func TestRetries(t *testing.T) {
 		if !slices.ContainsFunc(summary.Coverage(), tested) {
 			t.Errorf("bug %s: no write was retried", bug)
 		}
-		if bug != "none" && !strings.HasPrefix(summary.Symptoms[0].Title, "Retried write applied twice") {
-			t.Errorf("bug %s was reported as %q", bug, summary.Symptoms[0].Title)
+		if found := summary.Symptoms; len(found) > 0 && !strings.HasPrefix(found[0].Title, "Retried write applied twice") {
+			t.Errorf("bug %s was reported as %q", bug, found[0].Title)
 		}
 	}
 }
