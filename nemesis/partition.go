@@ -92,7 +92,7 @@ var clients = Fault{
 	Doc: "Cut the links between the targets and their clients, in both directions, or only for requests or for replies. If only the reply is " +
 		"blocked, the request takes effect, but its client doesn't learn that.",
 	Proof:  "all affected links are cut, and bytes are buffered in their proxies",
-	Limits: "a blocked reply arrives after the fault is healed, if its client is still waiting",
+	Limits: "a blocked reply arrives after the fault is healed, if its client is still waiting. No new connection can be made during the fault",
 	Levers: []Lever{Edges}, Least: 1, Target: at("leader"),
 	Shapes: []string{"both", "requests", "replies"}, Effects: does(history.Hides),
 	draws: []choice{
