@@ -41,7 +41,7 @@ func table(s *Scenario, n Names) object {
 func targetTable(t *Target, n Names) object {
 	return object{
 		{"name", "store to test: a driver, or the path of a target file (docs/STORES.md)", targetName{choice{&t.Name, n.Targets}}},
-		{"binary", "path of the server binary; default: the built-in one. For a simulation, give a checkout directory or, with a target file, a version: `v2.10.22`, or `MODULE@VERSION` for a library", text{&t.Binary}},
+		{"binary", "path of the server binary, or a checkout of etcd; default: the built-in one. For a simulation of a target file, give a checkout directory or a version: `v2.10.22`, or `MODULE@VERSION` for a library", text{&t.Binary}},
 		{"etcd", "etcd release to test, from 3.4.0 on; built from source when it is first used", vetted{text{&t.Etcd}, n.Release}},
 		{"upgrade-from", "build on which members start, until the `upgrade` fault installs the target's own: a Git revision, a version, a directory, or a target file (docs/STORES.md#upgrades)", optional{text{&t.UpgradeFrom}, t.UpgradeFrom != ""}},
 		{"upgrades", "builds that the `upgrade` fault installs after the target's own, in order, named as in `upgrade-from`; an etcd release with an earlier minor version is for the `downgrade` fault", textList{&t.Upgrades}},

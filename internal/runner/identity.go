@@ -29,7 +29,9 @@ func (ready *Ready) identify(recorded *harness.Recorded) string {
 	if ready.store == nil && !isEtcd || r.Connects || meta.Origin == "existing" || r.site().Remote || HasClientProgram(s) {
 		return ""
 	}
-	parts, files, err := r.Inputs(s, ready.store.OwnBuild())
+	started := *s
+	started.Target.Binary = cmp.Or(ready.servers.Binary, s.Target.Binary) // a checkout is identified by what was compiled from it
+	parts, files, err := r.Inputs(&started, ready.store.OwnBuild())
 	if r.Simulated && err == nil {
 		var sums []string
 		sums, err = simulation.SourceSums(recorded.Run)

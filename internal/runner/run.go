@@ -66,7 +66,7 @@ func (ready *Ready) record(ctx context.Context, cfg harness.Config) (*harness.Re
 
 func (ready *Ready) launch(ctx context.Context, spec cluster.Spec) (*cluster.Cluster, error) {
 	spec.KeepData = ready.runner.Keep != harness.KeepNever
-	if t := ready.servers; t.HasOtherBuilds() {
+	if t := ready.servers; t.HasOtherBuilds() || t.Binary != ready.Scenario.Target.Binary {
 		spec.Binary, spec.UpgradeFrom, spec.Upgrades = t.Binary, t.UpgradeFrom, t.Upgrades
 	}
 	c, err := ready.Driver.Launch(ctx, spec)

@@ -74,6 +74,9 @@ func aboutBuild(t scenarios.Target, i int, err error) error {
 	return fmt.Errorf("%s %s: %w", field, t.OtherBuilds()[i], err)
 }
 
+// buildAdvice says how to get a build that Whitewater can't compile.
+const buildAdvice = "build it in a directory of its own, and name that directory"
+
 // pinBuilds gives a scenario's other builds names that mean the same when the run is repeated. requested says that a flag has named them.
 // Otherwise, one may be the target's own build, as for a regression test after its change was reverted.
 func (r *Runner) pinBuilds(ctx context.Context, c *Checked, requested bool) error {
@@ -93,8 +96,9 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked, requested bool) erro
 		if requested && b.IsOwn(ctx, *t) {
 			return aboutBuild(*t, i, failure.Usagef("that is the target's own build, so an upgrade would change nothing; name another one"))
 		}
-		if err := r.checkLentPrograms(b); err != nil {
-			return err
+		store, _ := r.Store(b.Target.Name) // storeOf reports any error
+		if lent := b.LentPrograms(store); len(lent) > 0 {
+			return failure.Usagef("Git ignores %s, so the build %s would run the checkout's version; %s", lent[0], b.Title(), buildAdvice)
 		}
 		if r.namesSameFiles(ctx, *t, b.Target) {
 			c.note("the programs and files that the target file names are the same in %s, so the upgrade only counts if they load other files; "+
@@ -125,21 +129,6 @@ func (r *Runner) namesSameFiles(ctx context.Context, own, other scenarios.Target
 	return err == nil && otherErr == nil && ours.SameSetup(theirs)
 }
 
-// checkLentPrograms refuses a revision that would run a program of the checkout, which it only has because Git ignores it.
-func (r *Runner) checkLentPrograms(b *builds.Build) error {
-	store, err := r.Store(b.Target.Name)
-	if err != nil || store == nil || store.Simulate.Server != "" || b.Checkout == nil {
-		return nil // storeOf reports the error
-	}
-	for _, name := range b.Source.Ignored {
-		if builds.IsProgram(b.Checkout.Root, name) {
-			return failure.Usagef("Git ignores %s, so the build %s would run the checkout's version; "+
-				"build it in a directory of its own, and name that directory", name, b.Title())
-		}
-	}
-	return nil
-}
-
 // ownTitle is the name of the target's own build, unless the scenario chooses a version of it.
 const ownTitle = "current"
 
@@ -165,7 +154,7 @@ func (r *Runner) storeOf(t scenarios.Target) (*target.Store, error) {
 		all = append(all, target.Build{Name: b.Title(), Store: store, Binary: b.Target.Binary})
 	}
 	title, at := cmp.Or(t.Binary, own.Simulate.Version, ownTitle), len(all)-len(t.Upgrades)
-	if info, err := os.Stat(t.Binary); err == nil && info.IsDir() {
+	if builds.IsDirectory(t.Binary) {
 		title = ownTitle
 	}
 	return target.Across(slices.Insert(all, at, target.Build{Name: path.Base(title), Store: own, Binary: t.Binary, Own: true})), nil
@@ -217,18 +206,29 @@ func (r *Runner) etcdBuilds(t scenarios.Target) (all []scenarios.Target, err err
 // etcdServers returns a target whose builds are named as cluster.Spec wants them. It compiles those that are checkouts.
 func (r *Runner) etcdServers(ctx context.Context, t scenarios.Target) (scenarios.Target, error) {
 	others, err := r.etcdBuilds(t)
-	if err != nil || len(others) == 0 {
+	if err != nil {
 		return t, err
 	}
 	var names []string
 	for _, other := range others {
-		if err := builds.BuildCheckout(ctx, &other, r.Simulator.Building); err != nil {
+		if other.Binary, err = r.etcdBinary(ctx, other); err != nil {
 			return t, err
 		}
 		names = append(names, cmp.Or(other.Etcd, other.Binary, cluster.BuiltIn))
 	}
-	t.RenameOtherBuilds(names)
-	return t, builds.BuildCheckout(ctx, &t, r.Simulator.Building)
+	if len(names) > 0 {
+		t.RenameOtherBuilds(names)
+	}
+	t.Binary, err = r.etcdBinary(ctx, t)
+	return t, err
+}
+
+// etcdBinary returns a target's binary. If that is a checkout of etcd, it is compiled once for all runs.
+func (r *Runner) etcdBinary(ctx context.Context, t scenarios.Target) (string, error) {
+	return readOnce(&r.binaries, fmt.Sprintln(t.Name, t.Binary), func() (string, error) {
+		err := builds.BuildCheckout(ctx, &t, r.Simulator.Building)
+		return t.Binary, err
+	})
 }
 
 // checkOtherBuilds refuses those of a target file's store that couldn't be started in the runner's kind of time. store may be nil.
@@ -237,9 +237,7 @@ func (r *Runner) checkOtherBuilds(store *target.Store) error {
 		return nil
 	}
 	for _, b := range store.Builds {
-		program := ProgramOf(b.Store)
-		isPrebuilt := b.Store.Simulate.Server == "" && b.Store.Built.Server == "" && strings.HasPrefix(b.Store.Command[0], "{here}/") && !strings.Contains(program, "{")
-		switch _, missing := os.Stat(program); {
+		switch {
 		case b.Own:
 		case b.Binary != "" && !r.Simulated:
 			return failure.Usagef("the build %s needs --simulate, because only a simulation builds another version of a module; "+
@@ -247,12 +245,19 @@ func (r *Runner) checkOtherBuilds(store *target.Store) error {
 		case r.StartsTheSame(store.OwnBuild(), b.Store):
 			return failure.Usagef("the build %s starts the same program as the target, %s; give each build its own, and name it with {here}",
 				b.Name, b.Store.Command[0])
-		case isPrebuilt && missing != nil:
-			return failure.Usagef("the build %s has no %s, and only Go packages in simulate.server are compiled; "+
-				"build it in a directory of its own, and name that directory", b.Name, b.Store.Command[0])
+		case LacksItsProgram(b.Store):
+			return failure.Usagef("the build %s has no %s, and only Go packages in simulate.server are compiled; %s", b.Name, b.Store.Command[0], buildAdvice)
 		}
 	}
 	return nil
+}
+
+// LacksItsProgram reports whether a target file starts a program beside it that doesn't exist, and that Whitewater can't compile.
+func LacksItsProgram(store *target.Store) bool {
+	program := ProgramOf(store)
+	isPrebuilt := store.Simulate.Server == "" && store.Built.Server == "" && strings.HasPrefix(store.Command[0], "{here}/")
+	_, missing := os.Stat(program)
+	return isPrebuilt && !strings.Contains(program, "{") && missing != nil
 }
 
 // StartsTheSame reports whether another build's target file is a copy of the target's, and its members use nothing from its directory.

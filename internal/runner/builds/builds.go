@@ -89,7 +89,7 @@ func Find(ctx context.Context, own scenarios.Target, in Inputs, name string) (b 
 // DirectoryOf returns a directory in the checkout of a target's build, or "" if it has none.
 func DirectoryOf(t scenarios.Target) string {
 	switch {
-	case isDirectory(t.Binary):
+	case IsDirectory(t.Binary):
 		return t.Binary
 	case scenarios.IsTargetFile(t.Name):
 		return filepath.Dir(t.Name)
@@ -103,7 +103,7 @@ func DirectoryOf(t scenarios.Target) string {
 // --binary, the target file stays the same.
 func chooseStore(t *scenarios.Target, base revision.Base) error {
 	t.Version = ""
-	if base.Release != "" || base.Root != "" && isDirectory(t.Binary) {
+	if base.Release != "" || base.Root != "" && IsDirectory(t.Binary) {
 		t.Binary = cmp.Or(base.Release, base.Path)
 		return nil
 	}
@@ -151,7 +151,8 @@ func (b *Build) findTargetFile(ctx context.Context, own Inputs, dir string) (err
 	return nil
 }
 
-func isDirectory(path string) bool {
+// IsDirectory reports whether a path leads to a directory.
+func IsDirectory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }

@@ -22,11 +22,11 @@ func chooseEtcd(t *scenarios.Target, base revision.Base) error {
 		t.Binary, t.Etcd, t.Version = "", string(v), ""
 		return err
 	}
-	if !isDirectory(t.Binary) { // a binary may be anywhere in its checkout
+	if !IsDirectory(t.Binary) { // a binary may be anywhere in its checkout
 		base.Path = cmp.Or(base.Root, base.Path)
 	}
 	t.Binary, t.Etcd, t.Version = base.Path, "", ""
-	if _, err := os.Stat(filepath.Join(base.Path, "go.mod")); err != nil && (base.Root != "" || isDirectory(base.Path)) {
+	if _, err := os.Stat(filepath.Join(base.Path, "go.mod")); err != nil && (base.Root != "" || IsDirectory(base.Path)) {
 		return errors.New("it has no go.mod, so it isn't a checkout of etcd")
 	}
 	return nil
@@ -34,7 +34,7 @@ func chooseEtcd(t *scenarios.Target, base revision.Base) error {
 
 // etcdCheckout describes a checkout of etcd as a store whose server has yet to be built, or returns nil for another target.
 func etcdCheckout(t scenarios.Target) *target.Store {
-	if !traits.Of(t.Name).Has(traits.EtcdServer) || !isDirectory(t.Binary) {
+	if !traits.Of(t.Name).Has(traits.EtcdServer) || !IsDirectory(t.Binary) {
 		return nil
 	}
 	dir, _ := filepath.Abs(t.Binary)                    // it was just found

@@ -46,7 +46,7 @@ func InputsOf(ctx context.Context, r Stores, t scenarios.Target) (in Inputs, err
 		in.addProgram(ctx, built.Folder, built.Simulate.Client, nil)
 		in.addProgram(ctx, built.Folder, built.Simulate.Server, built.Simulate.Tags)
 	}
-	if in.Store != nil && isDirectory(t.Binary) {
+	if in.Store != nil && IsDirectory(t.Binary) {
 		in.addProgram(ctx, t.Binary, "./...", in.Store.Simulate.Tags)
 	}
 	in.Sources = slices.Compact(slices.Sorted(slices.Values(in.Sources)))
@@ -72,7 +72,7 @@ func (in *Inputs) addProgram(ctx context.Context, dir, pkg string, tags []string
 	if pkg == "" {
 		return
 	}
-	if strings.HasPrefix(pkg, ".") && isDirectory(filepath.Join(dir, pkg)) { // it may be a module of its own
+	if strings.HasPrefix(pkg, ".") && IsDirectory(filepath.Join(dir, pkg)) { // it may be a module of its own
 		dir, pkg = filepath.Join(dir, pkg), "."
 	}
 	ask := func(args ...string) []byte {

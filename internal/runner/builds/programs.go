@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
 var (
@@ -14,8 +16,17 @@ var (
 	dependencyDirectories = strings.Fields("node_modules site-packages .venv venv vendor __pycache__")
 )
 
-// IsProgram reports whether a file below the root of a checkout is code that can be run, and isn't a dependency.
-func IsProgram(root, name string) bool {
+// LentPrograms returns the programs that a revision only has because Git ignores them, so that they are the checkout's. store is the build's
+// own, and may be nil.
+func (b *Build) LentPrograms(store *target.Store) []string {
+	if store == nil || store.Simulate.Server != "" || b.Checkout == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(b.Source.Ignored), func(name string) bool { return !isProgram(b.Checkout.Root, name) })
+}
+
+// isProgram reports whether a file below the root of a checkout is code that can be run, and isn't a dependency.
+func isProgram(root, name string) bool {
 	for dir := range strings.SplitSeq(name, "/") {
 		if slices.Contains(dependencyDirectories, dir) {
 			return false

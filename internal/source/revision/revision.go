@@ -38,7 +38,7 @@ type Needs struct {
 }
 
 // ErrUnknown marks the error of a name that stands for nothing.
-var ErrUnknown = errors.New("not a Git revision, a release, or a directory")
+var ErrUnknown = errors.New("not a Git revision, a release, a directory, or a file")
 
 var errShallow = errors.New("the clone is too shallow to show where the change diverged from that branch")
 

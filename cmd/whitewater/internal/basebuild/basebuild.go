@@ -41,8 +41,8 @@ type Pair struct {
 func Find(ctx context.Context, r *runner.Runner, s *scenarios.Scenario, name string) (p *Pair, err error) {
 	t := s.Target
 	switch {
-	case filepath.Ext(name) == ".jsonl" && !isDirectory(name):
-		return nil, failure.Usagef("--base %s: expected a Git revision, a release, or a directory\n"+
+	case filepath.Ext(name) == ".jsonl" && !builds.IsDirectory(name):
+		return nil, failure.Usagef("--base %s: expected a Git revision, a release, a directory, or a target file\n"+
 			"   to compare with a baseline file, measure with --repeat 6 --store new, and then run: whitewater compare %[1]s new", name)
 	case !traits.Of(t.Name).Has(traits.Processes):
 		return nil, failure.Usagef("--base: %s has only one build; it works with etcd and with target files", t.Name)
@@ -141,9 +141,4 @@ func (p *Pair) warn(format string, args ...any) {
 func some(names []string) string {
 	const most = 3
 	return strings.Join(spelling.FirstFew(names, most, "and %d more"), ", ")
-}
-
-func isDirectory(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
 }

@@ -29,6 +29,7 @@ func (p *Pair) FromFiles(ctx context.Context) (*Proposal, error) {
 	if err := p.CheckBuildOutput(); err != nil {
 		return nil, err
 	}
+	binary, baseBinary := p.New.Target.Binary, p.Base.Target.Binary
 	if err := p.buildBoth(ctx); err != nil {
 		return nil, err
 	}
@@ -40,6 +41,7 @@ func (p *Pair) FromFiles(ctx context.Context) (*Proposal, error) {
 	if err != nil {
 		return nil, p.InBase(err)
 	}
+	p.New.Target.Binary, p.Base.Target.Binary = binary, baseBinary // regression tests must name a checkout of etcd, and not its binary
 	old, now := &change.Build{Files: map[string]change.File{}}, &change.Build{Files: map[string]change.File{}}
 	complete := true
 	if p.base.Commit != "" {
@@ -98,7 +100,7 @@ func (p *Pair) addChanged(old, now *change.Build) (err error) {
 		if !forReaders(name) && !strings.Contains(name, pythonCache+"/") {
 			err = errors.Join(err, addFile(now, name, filepath.Join(p.checkout.Root, name)), addFile(old, name, filepath.Join(p.base.Root, name)))
 		}
-		if isDirectory(filepath.Join(p.checkout.Root, name)) { // a submodule
+		if builds.IsDirectory(filepath.Join(p.checkout.Root, name)) { // a submodule
 			now.Files[name] = change.File{Text: []byte("another commit")}
 		}
 	}

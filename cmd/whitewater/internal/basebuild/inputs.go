@@ -68,7 +68,7 @@ func buildOf(ctx context.Context, r *runner.Runner, s *scenarios.Scenario) (*cha
 
 // Identify returns the sum of a scenario's build, or "" if that can't become the base of a change.
 func Identify(ctx context.Context, r *runner.Runner, s *scenarios.Scenario) string {
-	if !scenarios.IsTargetFile(s.Target.Name) && !isDirectory(s.Target.Binary) {
+	if !scenarios.IsTargetFile(s.Target.Name) && !builds.IsDirectory(s.Target.Binary) {
 		return ""
 	}
 	b, err := buildOf(ctx, r, s)
