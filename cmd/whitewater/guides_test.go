@@ -49,15 +49,15 @@ var guideSteps = map[string][]guideStep{
 		{"", 1, []string{`✗ 1  Lost write \[kill\]`, `takes +a kill`}},
 		{"", 0, []string{`FIXED  Lost write`}},
 		{"", 0, nil},
-		{"", 1, []string{`✗ 1 `, `pauses for about\s+\d+\s+ms\s+in\s+main\.\(\*store\)\.put\s+\(mystore/store\.go:214\)`, `> +214 +s\.mu\.Lock\(\)`}},
-		{"", 0, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 214`}},
+		{"", 1, []string{`✗ 1 `, `pauses for about\s+\d+\s+ms\s+in\s+main\.\(\*store\)\.put\s+\(mystore/store\.go:216\)`, `> +216 +s\.mu\.Lock\(\)`}},
+		{"", 0, []string{`function: main\.\(\*store\)\.put, file: store\.go, line: 216`}},
 		{"", 1, []string{`VIOLATION`, `proof `}},
 		{"", 0, []string{`FIXED  `, `\d+ seeds didn't reproduce it`}},
 	},
 	"pull-request.md": {
 		{"", 0, nil},
 		{"", 0, nil},
-		{"--budget 1h", 1, []string{ // a busy machine mustn't cut the finding's analysis short
+		{"--budget 1h --parallel 1", 1, []string{ // a busy machine mustn't cut the finding's analysis short, and no search goes on beside it
 			`new +\d+ of \d+ runs reproduce it with the change, and 0 of \d+ without`, `place +examples/stores/raft/disk\.go:21, in commit \w+\s+\(Shorten\s+a`,
 			`\+ +Snapshot .*"Snap,omitempty"`, `needs +both builds`, `VIOLATION  the change from main \(\w+\) breaks raft-store`,
 		}},
