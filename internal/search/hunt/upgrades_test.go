@@ -14,7 +14,7 @@ func TestTheGateAccountsForUpgrades(t *testing.T) {
 	tier.Slow(t, "it carries out whole hunts")
 	missed := []checker.Result{failed("watch", "unreliable", 1)}
 	inUpgrades := func(s *scenarios.Scenario) []checker.Result {
-		if s.Target.UpgradeFrom != "" {
+		if has(s, "upgrade") {
 			return missed
 		}
 		return noBugs(s)
