@@ -43,7 +43,7 @@ type Runner struct {
 	stores, texts             sync.Map // the target files and scenario files that were read, by name
 	sums                      sync.Map // of the files of stores, by path
 	otherBuilds, sharedBuilds sync.Map // see findBuild
-	binaries                  sync.Map // see etcdBinary
+	binaries                  sync.Map // see EtcdBinary
 	servers                   sync.Map // the first brief run of each target file
 
 	namesFaults atomic.Bool // the command has a list of random faults, so each run needs all of them

@@ -211,7 +211,7 @@ func (r *Runner) etcdServers(ctx context.Context, t scenarios.Target) (scenarios
 	}
 	var names []string
 	for _, other := range others {
-		if other.Binary, err = r.etcdBinary(ctx, other); err != nil {
+		if other.Binary, err = r.EtcdBinary(ctx, other); err != nil {
 			return t, err
 		}
 		names = append(names, cmp.Or(other.Etcd, other.Binary, cluster.BuiltIn))
@@ -219,12 +219,12 @@ func (r *Runner) etcdServers(ctx context.Context, t scenarios.Target) (scenarios
 	if len(names) > 0 {
 		t.RenameOtherBuilds(names)
 	}
-	t.Binary, err = r.etcdBinary(ctx, t)
+	t.Binary, err = r.EtcdBinary(ctx, t)
 	return t, err
 }
 
-// etcdBinary returns a target's binary. If that is a checkout of etcd, it is compiled once for all runs.
-func (r *Runner) etcdBinary(ctx context.Context, t scenarios.Target) (string, error) {
+// EtcdBinary returns a target's binary. If that is a checkout of etcd, it is compiled once for all runs.
+func (r *Runner) EtcdBinary(ctx context.Context, t scenarios.Target) (string, error) {
 	return readOnce(&r.binaries, fmt.Sprintln(t.Name, t.Binary), func() (string, error) {
 		err := builds.BuildCheckout(ctx, &t, r.Simulator.Building)
 		return t.Binary, err

@@ -32,11 +32,11 @@ func (p *Pair) buildBoth(ctx context.Context) error {
 	return p.InBase(p.build(ctx, p.Base, p.old.Store))
 }
 
-func (p *Pair) build(ctx context.Context, s *scenarios.Scenario, store *target.Store) error {
+func (p *Pair) build(ctx context.Context, s *scenarios.Scenario, store *target.Store) (err error) {
 	if p.runner.Simulated {
 		return p.runner.Build(ctx, s)
 	}
-	if err := builds.BuildCheckout(ctx, &s.Target, p.runner.Simulator.Building); err != nil {
+	if s.Target.Binary, err = p.runner.EtcdBinary(ctx, s.Target); err != nil {
 		return err
 	}
 	if err := p.rebuild(ctx, s, store); err != nil {
