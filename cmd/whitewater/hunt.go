@@ -208,6 +208,9 @@ func (a *app) conductHunt(ctx context.Context, call *huntCall, c campaign.Campai
 	opts.Again, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), r.notes.take()
 	opts.Verbose, opts.Width = a.layout(r)
 	opts.Space.Gaps = append(opts.Space.Gaps, r.untested.take()...)
+	if opts.Space.UpgradeFrom != "" {
+		opts.Space.Gaps = withoutUpgrades(opts.Space.Gaps)
+	}
 	h, err := hunt.Open(opts)
 	if err != nil {
 		return err

@@ -2,10 +2,12 @@ package main
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/basebuild"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt"
+	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -47,4 +49,19 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 	default:
 		space.UpgradeFrom, space.Rollbacks = change.Pair.Pinned, space.Rollbacks && change.Pair.AllowsRollback
 	}
+}
+
+// withoutUpgrades removes the faults that change builds from the gaps of a hunt that has upgrade scenarios, which account for themselves.
+func withoutUpgrades(gaps []history.Coverage) (left []history.Coverage) {
+	changesBuilds := func(name string) bool {
+		fault, err := nemesis.Find(name)
+		return err == nil && fault.Needs(nemesis.Releases)
+	}
+	for _, gap := range gaps {
+		if faults := slices.DeleteFunc(strings.Split(gap.Fault, ", "), changesBuilds); len(faults) > 0 {
+			gap.Fault = strings.Join(faults, ", ")
+			left = append(left, gap)
+		}
+	}
+	return left
 }
