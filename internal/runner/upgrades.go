@@ -118,7 +118,7 @@ func (r *Runner) pinBuilds(ctx context.Context, c *Checked, requested bool) erro
 	return nil
 }
 
-// namesSameFiles reports whether two builds that Whitewater doesn't compile have the same target file, and the same files that it names.
+// namesSameFiles reports whether two builds that Whitewater doesn't compile have the same target file, and the same program and files that it names.
 func (r *Runner) namesSameFiles(ctx context.Context, own, other scenarios.Target) bool {
 	store, _ := r.Store(own.Name) // storeOf reports any error
 	if store == nil || store.Simulate.Server != "" || store.Compose != nil {
@@ -126,7 +126,10 @@ func (r *Runner) namesSameFiles(ctx context.Context, own, other scenarios.Target
 	}
 	ours, err := builds.InputsOf(ctx, r, own)
 	theirs, otherErr := builds.InputsOf(ctx, r, other)
-	return err == nil && otherErr == nil && ours.SameSetup(theirs)
+	if err != nil || otherErr != nil || !ours.SameSetup(theirs) {
+		return false
+	}
+	return builds.SumOf(ProgramOf(ours.Store)) == builds.SumOf(ProgramOf(theirs.Store))
 }
 
 // ownTitle is the name of the target's own build, unless the scenario chooses a version of it.

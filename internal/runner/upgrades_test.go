@@ -88,3 +88,21 @@ func TestAnUpgradeToTheSameProgramIsRefused(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// Two releases of a server usually only differ in its binary.
+func TestAnotherBinaryIsAnotherBuild(t *testing.T) {
+	const text = "version: 1\ncommand: ['{here}/server']\napi: http\nread: GET /{key}\nwrite: PUT /{key} {value}\n"
+	with := func(binary string) scenarios.Target {
+		dir := t.TempDir()
+		file := filepath.Join(dir, "target.yaml")
+		if err := errors.Join(os.WriteFile(file, []byte(text), 0o644), os.WriteFile(filepath.Join(dir, "server"), []byte(binary), 0o755)); err != nil {
+			t.Fatal(err)
+		}
+		return scenarios.Target{Name: file}
+	}
+	for binary, want := range map[string]bool{"one": true, "two": false} {
+		if got := new(Runner).namesSameFiles(t.Context(), with("one"), with(binary)); got != want {
+			t.Errorf("the binaries one and %s count as the same: %t", binary, got)
+		}
+	}
+}
