@@ -41,13 +41,18 @@ func (ready *Ready) identify(recorded *harness.Recorded) string {
 		return ""
 	}
 	for _, file := range files {
-		sum, _ := readOnce(&r.sums, file, func() (string, error) { return builds.SumOf(file), nil })
-		parts = append(parts, sum)
+		parts = append(parts, r.sumOf(file))
 	}
 	if isEtcd { // a release is only known by its version
 		parts = append(parts, s.Target.Etcd, meta.Version)
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
+}
+
+// sumOf is builds.SumOf, but reads each file only once.
+func (r *Runner) sumOf(file string) string {
+	sum, _ := readOnce(&r.sums, file, func() (string, error) { return builds.SumOf(file), nil })
+	return sum
 }
 
 // Inputs returns the texts and the files that decide what a scenario's store does, apart from the programs that a simulation builds. store

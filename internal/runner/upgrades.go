@@ -129,7 +129,7 @@ func (r *Runner) namesSameFiles(ctx context.Context, own, other scenarios.Target
 	if err != nil || otherErr != nil || !ours.SameSetup(theirs) {
 		return false
 	}
-	return builds.SumOf(ProgramOf(ours.Store)) == builds.SumOf(ProgramOf(theirs.Store))
+	return r.sumOf(ProgramOf(ours.Store)) == r.sumOf(ProgramOf(theirs.Store))
 }
 
 // ownTitle is the name of the target's own build, unless the scenario chooses a version of it.
