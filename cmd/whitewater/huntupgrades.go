@@ -53,10 +53,7 @@ func (call *huntCall) planUpgrades(opts *hunt.Options, named string, change *bas
 
 // withoutUpgrades removes the faults that change builds from the gaps of a hunt that has upgrade scenarios, which account for themselves.
 func withoutUpgrades(gaps []history.Coverage) (left []history.Coverage) {
-	changesBuilds := func(name string) bool {
-		fault, err := nemesis.Find(name)
-		return err == nil && fault.Needs(nemesis.Releases)
-	}
+	changesBuilds := func(fault string) bool { return nemesis.Schedule{{Fault: fault}}.Needs(nemesis.Releases) }
 	for _, gap := range gaps {
 		if faults := slices.DeleteFunc(strings.Split(gap.Fault, ", "), changesBuilds); len(faults) > 0 {
 			gap.Fault = strings.Join(faults, ", ")

@@ -59,7 +59,7 @@ func (s *Store) lacks(r capability.Requirement) *capability.Lack {
 // withholds returns why the store isn't made for a fault, or nil.
 func (s *Store) withholds(fault string) *capability.Lack {
 	switch {
-	case slices.Contains(s.Promises, history.RollingUpgrades) && changesBuilds(fault):
+	case slices.Contains(s.Promises, history.RollingUpgrades) && nemesis.Schedule{{Fault: fault}}.Needs(nemesis.Releases):
 	case len(s.Faults) > 0 && !slices.Contains(s.Faults, fault):
 		return &capability.Lack{Reason: fmt.Sprintf("%s allows only the faults %s", s.Name, strings.Join(s.Faults, ", "))}
 	case len(s.Faults) == 0 && s.Described.Is(described.Maelstrom) && losesMemory(fault):
@@ -67,12 +67,6 @@ func (s *Store) withholds(fault string) *capability.Lack {
 		return &capability.Lack{Reason: reason, OnRequest: true}
 	}
 	return nil
-}
-
-// changesBuilds reports whether a fault upgrades or downgrades members.
-func changesBuilds(fault string) bool {
-	f, err := nemesis.Find(fault)
-	return err == nil && f.Needs(nemesis.Releases)
 }
 
 // losesMemory reports whether a fault may leave a member with nothing but its files.
