@@ -112,8 +112,7 @@ func runsNear(path string) []Entry {
 		return all
 	}
 	all, _ := runsOf(folder) // a folder that can't be read has none
-	slices.Reverse(all)
-	return all
+	return entriesOf(all)
 }
 
 // insteadOfLink returns the newest run that a missing link could lead to, or nil.

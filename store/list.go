@@ -24,8 +24,17 @@ type Entry struct {
 	ExitCode int
 }
 
+// Passed reports whether the run has a verdict, with the exit code 0.
+func (e Entry) Passed() bool { return e.Verdict != "" && e.ExitCode == 0 }
+
 // List is every run under root, the newest first. A root that does not exist holds none.
 func List(root string) ([]Entry, error) {
+	folders, err := Folders(root)
+	return entriesOf(folders), err
+}
+
+// Folders returns the paths of the runs that List would return, without reading any of their files.
+func Folders(root string) ([]string, error) {
 	scenarios, err := os.ReadDir(root)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -33,7 +42,7 @@ func List(root string) ([]Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list runs: %w", err)
 	}
-	var entries []Entry
+	var folders []string
 	for _, scenario := range scenarios {
 		if !scenario.IsDir() {
 			continue
@@ -42,25 +51,34 @@ func List(root string) ([]Entry, error) {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // it may have just been pruned
 			return nil, fmt.Errorf("list runs: %w", err)
 		}
-		entries = append(entries, runs...)
+		folders = append(folders, runs...)
 	}
-	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Or(cmp.Compare(b.ID, a.ID), cmp.Compare(a.Scenario, b.Scenario)) })
-	return entries, nil
+	slices.SortStableFunc(folders, func(a, b string) int { return cmp.Compare(filepath.Base(b), filepath.Base(a)) })
+	return folders, nil
 }
 
-// runsOf returns the runs in a scenario's folder, the oldest first.
-func runsOf(folder string) (entries []Entry, err error) {
+// runsOf returns the paths of the runs in a scenario's folder, the newest first.
+func runsOf(folder string) (paths []string, err error) {
 	runs, err := os.ReadDir(folder)
-	for _, run := range runs {
-		if !run.IsDir() {
-			continue
+	for _, run := range slices.Backward(runs) {
+		if run.IsDir() && IsID(run.Name()) {
+			paths = append(paths, filepath.Join(folder, run.Name()))
 		}
-		if e, ok := EntryOf(filepath.Join(folder, run.Name())); ok {
+	}
+	return paths, err
+}
+
+func entriesOf(folders []string) (entries []Entry) {
+	for _, folder := range folders {
+		if e, ok := EntryOf(folder); ok {
 			entries = append(entries, e)
 		}
 	}
-	return entries, err
+	return entries
 }
+
+// IsID reports whether a name has the form of a run's ID.
+func IsID(name string) bool { return idForm.MatchString(name) }
 
 // EntryOf is the entry of the run in a folder; false if its name is no run's.
 func EntryOf(path string) (Entry, bool) {
@@ -95,7 +113,7 @@ type Keep struct {
 func Surplus(entries []Entry, keep Keep, now time.Time) []Entry {
 	var surplus []Entry
 	for i, e := range entries {
-		kept := i < keep.Newest || now.Sub(e.Time) < keep.Younger || keep.Failed && (e.ExitCode != 0 || e.Verdict == "") || Running(e.Path)
+		kept := i < keep.Newest || now.Sub(e.Time) < keep.Younger || keep.Failed && !e.Passed() || Running(e.Path)
 		if !kept {
 			surplus = append(surplus, e)
 		}

@@ -45,16 +45,16 @@ func TestOnlyAnsweredReadsLoseTheirCallLines(t *testing.T) {
 		if err := run.Finish(); err != nil {
 			t.Fatal(err)
 		}
-		records, err := run.Tail().Next()
 		var calls, returns []string
-		for _, r := range records {
+		_, err = run.Records(func(r history.Record) error {
 			switch {
 			case r.Call != nil:
 				calls = append(calls, r.Call.Request.Key)
 			case r.Return != nil:
 				returns = append(returns, r.Return.Request.Key)
 			}
-		}
+			return nil
+		})
 		if err != nil || strings.Join(calls, " ") != "unknown written slow" || strings.Join(returns, " ") != "answered unknown written slow" {
 			t.Errorf("calls of %v, returns of %v: %v", calls, returns, err)
 		}

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -13,59 +12,60 @@ import (
 
 // Tail follows the history of a run while it is being written. It is for one goroutine.
 type Tail struct {
-	path string
-	at   int64 // where the first frame that was not read begins
+	path   string
+	at     int64 // where the first frame that was not read begins
+	damage error // in the frames that follow
 }
 
-// The bounds of what one Next holds in memory.
 const (
-	tailBytes     = 4 << 20   // of the file, unless one frame is longer
-	longestFrame  = 256 << 20 // of the file: a second's records
+	tailBytes     = 4 << 20 // how much of the file one Next reads, unless one frame is longer
 	frameUnpacked = 1 << 30
 )
 
 // Tail follows the run from its beginning.
 func (r *Run) Tail() *Tail { return &Tail{path: r.File(HistoryFile)} }
 
-// Next is what was written since the last Next, in the order of writing; none if there is nothing new, or no history
-// yet. A long history comes in parts: there may be more until Next returns none. A frame that is not whole yet waits.
-func (t *Tail) Next() ([]history.Record, error) {
+// Next passes the records that were written since the last call to each, in their order, and reports whether there were any. It may leave
+// out a call whose return follows. A long history comes in parts, so there may be more until Next returns false. A frame that is not whole
+// yet waits.
+func (t *Tail) Next(each func(history.Record)) (bool, error) {
+	if t.damage != nil { // each must not get the records before it again
+		return false, t.damage
+	}
 	f, err := os.Open(t.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return false, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("follow a run: %w", err)
+		return false, fmt.Errorf("follow a run: %w", err)
 	}
 	defer f.Close()
-	for limit := int64(tailBytes); limit <= longestFrame; limit *= 4 {
-		data, err := io.ReadAll(io.NewSectionReader(f, t.at, limit))
-		if err != nil {
-			return nil, fmt.Errorf("follow %s: %w", t.path, err)
-		}
-		if whole := wholeFrames(bytes.NewReader(data), int64(len(data))); whole > 0 {
-			records, err := unpack(data[:whole])
-			if err != nil {
-				return nil, fmt.Errorf("follow %s from byte %d: %w", t.path, t.at, err)
-			}
-			t.at += whole
-			return records, nil
-		}
-		if int64(len(data)) < limit {
-			return nil, nil
-		}
+	info, err := f.Stat()
+	if err != nil {
+		return false, fmt.Errorf("follow a run: %w", err)
 	}
-	return nil, fmt.Errorf("follow %s from byte %d: a frame is longer than %d bytes", t.path, t.at, longestFrame)
-}
-
-// unpack reads the records of whole frames.
-func unpack(frames []byte) (records []history.Record, err error) {
-	torn, err := readFrames(bytes.NewReader(frames), int64(len(frames)), history.ReadLines, func(r history.Record) error {
-		records = append(records, r)
+	end := t.at
+	for end < info.Size() && end-t.at < tailBytes {
+		length, _ := frameLen(f, end, info.Size())
+		if length > info.Size()-end {
+			break
+		}
+		end += length
+	}
+	if end == t.at {
+		return false, nil
+	}
+	torn, err := readFrames(io.NewSectionReader(f, t.at, end-t.at), end-t.at, history.ReadSettled, func(r history.Record) error {
+		each(r)
 		return nil
 	})
 	if torn && err == nil {
 		err = history.ErrTorn
 	}
-	return records, err
+	if err != nil {
+		t.damage = fmt.Errorf("follow %s from byte %d: %w", t.path, t.at, err)
+		return false, t.damage
+	}
+	t.at = end
+	return true, nil
 }

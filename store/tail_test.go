@@ -9,24 +9,23 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 )
 
-// next is what a tail has to say, as journal lines.
+// next is what a tail has to say, as lines returns it.
 func next(t *testing.T, tail *Tail) string {
 	t.Helper()
-	records, err := tail.Next()
-	if err != nil {
+	var records []history.Record
+	if _, err := tail.Next(func(r history.Record) { records = append(records, r) }); err != nil {
 		t.Fatal(err)
 	}
-	var lines []byte
-	for _, r := range records {
-		lines = history.AppendRecord(lines, r)
-	}
-	return string(lines)
+	return lines(records)
 }
 
+// lines returns records as lines of the journal, without the calls, which a tail may leave out.
 func lines(records []history.Record) string {
 	var b []byte
 	for _, r := range records {
-		b = history.AppendRecord(b, r)
+		if r.Call == nil {
+			b = history.AppendRecord(b, r)
+		}
 	}
 	return string(b)
 }
@@ -97,8 +96,8 @@ func TestTailDamaged(t *testing.T) {
 	}
 	tail := &Tail{path: path}
 	for range 2 {
-		if records, err := tail.Next(); err == nil || !strings.Contains(err.Error(), "from byte 0") {
-			t.Errorf("%d records, %v", len(records), err)
+		if more, err := tail.Next(func(history.Record) {}); err == nil || !strings.Contains(err.Error(), "from byte 0") {
+			t.Errorf("%v, %v", more, err)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -70,7 +69,7 @@ func compareCommand(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		c, err := comparison(*root, old, fresh, limit)
+		c, err := pairedruns.Loader(*root).Compare(asTyped(old), asTyped(fresh), limit)
 		if err != nil {
 			return err
 		}
@@ -123,50 +122,32 @@ func splitSides(args []string) (base, fresh []string, err error) {
 	return args[:dash], args[dash:], nil
 }
 
-func comparison(root string, base, fresh []string, tolerance float64) (*compare.Comparison, error) {
-	old, err := gather(root, base)
-	if err != nil {
-		return nil, err
-	}
-	other, err := gather(root, fresh)
-	if err != nil {
-		return nil, err
-	}
-	if slices.Equal(base, fresh) {
-		return compare.WithThemselves(old, tolerance), nil
-	}
-	return compare.Compare(old, other, tolerance), nil
-}
-
 func toleranceFlag(cmd *cobra.Command) *string {
 	return cmd.Flags().String("tolerance", "", "ignore changes up to this size; default: 5%, 15% without interleaving, 1% for counted work")
 }
 
-// toleranceOf reads "5%" as a share; "" = the usual tolerance.
+// toleranceOf reads the value of toleranceFlag.
 func toleranceOf(text string) (float64, error) {
-	if text == "" {
-		return compare.UsualTolerance, nil
+	tolerance, err := compare.ParseTolerance(text)
+	if err != nil {
+		return 0, usagef("--tolerance %s: %w", text, err)
 	}
-	n, err := strconv.ParseFloat(strings.TrimSuffix(text, "%"), 64)
-	if err != nil || !(n >= 0 && n < 100) || !strings.HasSuffix(text, "%") {
-		return 0, usagef("--tolerance %s: expected a percentage, such as 5%%", text)
-	}
-	return n / 100, nil
+	return tolerance, nil
 }
 
-// gather loads the runs of a side.
-func gather(root string, refs []string) ([]compare.Run, error) {
-	for i := range refs {
-		refs[i] = strings.TrimPrefix(refs[i], ordinalMark)
+// asTyped returns the references of a side without the marks that ordinals has added.
+func asTyped(refs []string) (typed []string) {
+	for _, ref := range refs {
+		typed = append(typed, strings.TrimPrefix(ref, ordinalMark))
 	}
-	return pairedruns.Load(root, refs)
+	return typed
 }
 
 func (a *app) writeBaseline(root string, refs []string, file string) error {
 	if err := checkReplaceable("write-baseline", file, "baseline"); err != nil {
 		return err
 	}
-	runs, err := gather(root, refs)
+	runs, err := pairedruns.Loader(root).Side(asTyped(refs))
 	if err != nil {
 		return err
 	}

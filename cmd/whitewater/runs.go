@@ -12,10 +12,10 @@ import (
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/internal/stores/compose"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -37,18 +37,18 @@ func lsCommand(a *app) *cobra.Command {
 	root := storeFlag(cmd)
 	format := wordFlag(cmd, "output", "o", "output format", "text", "json")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		entries, err := a.stored(*root)
+		a.noteMissingStore(*root)
+		runs, err := directoryAt(*root).Runs()
 		if err != nil {
-			return err
+			return environment(err)
 		}
 		all := []listed{}
-		for _, e := range entries {
-			if len(args) == 0 || e.Scenario == args[0] {
-				all = append(all, listed{ID: e.ID, Scenario: e.Scenario, Path: e.Path,
-					Time: e.Time, Verdict: verdictOf(e), ExitCode: e.ExitCode, Finished: e.Finished})
+		for _, r := range runs {
+			if len(args) == 0 || r.Scenario == args[0] {
+				all = append(all, listed{ID: r.ID, Scenario: r.Scenario, Path: r.Path,
+					Time: r.Time, Verdict: listing.VerdictOf(r.Entry), ExitCode: r.ExitCode, Finished: r.Finished, Settings: r.Settings})
 			}
 		}
-		tellApart(all)
 		if format.value == "json" {
 			return layout.JSON(a.out, all)
 		}
@@ -62,11 +62,23 @@ func lsCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// stored are the runs of a store. It says so if there is no such folder: that may be a typing error.
-func (a *app) stored(root string) ([]store.Entry, error) {
-	if _, err := os.Stat(root); errors.Is(err, fs.ErrNotExist) {
-		fmt.Fprintf(a.err, "whitewater: directory %s not found, so it has no runs; --store sets another\n", escape.Shell(root))
+// brieflySet writes a few short settings in the form of a selector, and counts the others.
+func brieflySet(settings map[string]string) string {
+	brief, others := listing.Terms(settings)
+	text := strings.Join(brief, ",")
+	if len(others) > 0 {
+		text += fmt.Sprintf(" (%d more in -o json)", len(others))
 	}
+	return strings.TrimSpace(text)
+}
+
+func directoryAt(root string) *listing.Directory {
+	return &listing.Directory{Root: root, Program: followup.Invocation(), Option: followup.StoreOption(root)}
+}
+
+// stored are the runs of a store.
+func (a *app) stored(root string) ([]store.Entry, error) {
+	a.noteMissingStore(root)
 	entries, err := store.List(root)
 	if err != nil {
 		return nil, environment(err)
@@ -74,17 +86,11 @@ func (a *app) stored(root string) ([]store.Entry, error) {
 	return entries, nil
 }
 
-// verdictOf is a run's verdict, or what there is in its place.
-func verdictOf(e store.Entry) string {
-	switch {
-	case e.Schema != "" && e.Schema != summary.VerdictSchema:
-		return "written by another version (" + e.Schema + ")"
-	case e.Verdict != "":
-		return e.Verdict
-	case store.Running(e.Path):
-		return "running"
+// noteMissingStore says so if there is no such folder, because that may be a typing error.
+func (a *app) noteMissingStore(root string) {
+	if _, err := os.Stat(root); errors.Is(err, fs.ErrNotExist) {
+		fmt.Fprintf(a.err, "whitewater: directory %s not found, so it has no runs; --store sets another\n", escape.Shell(root))
 	}
-	return "not checked"
 }
 
 // open finds the run that the arguments name, the latest if they name none. It says so if a newer version wrote the run: then
@@ -126,12 +132,12 @@ func pruneCommand(a *app) *cobra.Command {
 		verb := "would remove"
 		if !*dry {
 			verb = "removed"
-			if surplus, err = store.Prune(*root, keep, time.Now()); err != nil {
+			if surplus, err = directoryAt(*root).Prune(keep, time.Now()); err != nil {
 				return environment(err)
 			}
 		}
 		for _, e := range surplus {
-			fmt.Fprintf(a.out, "%s %s/%s  %s\n", verb, e.Scenario, e.ID, verdictOf(e))
+			fmt.Fprintf(a.out, "%s %s/%s  %s\n", verb, e.Scenario, e.ID, listing.VerdictOf(e))
 		}
 		return nil
 	}
@@ -177,7 +183,7 @@ func completeRuns(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.She
 	}
 	names := []string{"latest"}
 	for _, e := range entries {
-		names = append(names, cobra.CompletionWithDesc(e.ID, strings.TrimSpace(e.Scenario+" "+verdictOf(e))))
+		names = append(names, cobra.CompletionWithDesc(e.ID, strings.TrimSpace(e.Scenario+" "+listing.VerdictOf(e))))
 	}
 	return names, cobra.ShellCompDirectiveDefault | cobra.ShellCompDirectiveKeepOrder
 }

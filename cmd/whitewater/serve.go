@@ -34,7 +34,7 @@ func serveCommand(a *app) *cobra.Command {
 		if host, _, err := net.SplitHostPort(*addr); err == nil && host != "" {
 			hosts = append(hosts, host)
 		}
-		handler, err := serve.Handler(*root, serve.Options{Program: program(), Hosts: hosts})
+		handler, err := serve.Handler(directoryAt(*root), serve.Options{Program: program(), Hosts: hosts})
 		if err != nil {
 			return environment(err)
 		}

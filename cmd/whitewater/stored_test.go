@@ -160,7 +160,7 @@ func opensRun(t *testing.T, root string, e store.Entry) {
 
 // opensPages asks for every page of the runs, and for each of their files.
 func opensPages(t *testing.T, root string, entries []store.Entry) {
-	site, err := serve.Handler(root, serve.Options{})
+	site, err := serve.Handler(directoryAt(root), serve.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

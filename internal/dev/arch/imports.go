@@ -26,7 +26,8 @@ var layers = []layer{
 		{dir: "cmd/whitewater", extends: ".", imports: "examples internal/places"},
 		{dir: ".", extends: "internal/runner"},
 		{dir: "internal/runner", extends: "internal/search"},
-		{dir: "internal/reporting/serve", imports: "history reports store internal/reporting internal/text"},
+		{dir: "internal/reporting/serve", extends: "internal/reporting/listing"},
+		{dir: "internal/reporting/listing", imports: "history harness scenarios reports store internal/records internal/reporting internal/search/hunt internal/text"},
 	}},
 	{"many runs", []part{
 		{dir: "internal/search", extends: "internal/simulation"},

@@ -6,11 +6,11 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
 	"github.com/whitewater-kv/whitewater/internal/reporting/html"
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 )
 
 // comparedRuns is the most runs on a side.
@@ -38,6 +38,9 @@ func (s *site) compare(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if _, err := toleranceOf(asked); err != nil {
+		return err
+	}
 	p := &comparePage{Tolerance: asked.Get("tolerance"), Inner: "/compare/page?" + asked.Encode(),
 		Swapped: "/compare?" + url.Values{"base": asked["new"], "new": asked["base"], "tolerance": asked["tolerance"]}.Encode()}
 	for _, name := range []string{"base", "new"} {
@@ -59,7 +62,7 @@ func (s *site) compare(w http.ResponseWriter, r *http.Request) error {
 	return s.show(w, http.StatusOK, "compare", frame{Title: "Comparison", Tab: "runs", Full: true, Page: p})
 }
 
-// comparisonOf is a query that asks for a comparison, completed and checked.
+// comparisonOf is a query that asks for a comparison, with only the parameters of that.
 func comparisonOf(query url.Values) (url.Values, error) {
 	for _, side := range []string{"base", "new"} {
 		switch n := len(query[side]); {
@@ -69,16 +72,21 @@ func comparisonOf(query url.Values) (url.Values, error) {
 			return nil, badRequest("%d %s runs are selected: this page compares at most %d; whitewater compare has no limit", n, side, comparedRuns)
 		}
 	}
-	tolerance := strings.TrimSuffix(strings.TrimSpace(query.Get("tolerance")), "%")
-	if n, err := strconv.ParseFloat(tolerance, 64); tolerance != "" && (err != nil || !(n >= 0 && n < 100)) {
-		return nil, badRequest("tolerance %q: expected a percentage from 0 to 100", tolerance)
-	}
+	tolerance := strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(query.Get("tolerance")), "%"))
 	return url.Values{"base": query["base"], "new": query["new"], "tolerance": {tolerance}}, nil
 }
 
-func split(ref string) (scenario, id string) {
-	scenario, id, _ = strings.Cut(ref, "/")
-	return scenario, id
+// toleranceOf returns the tolerance of a completed query. The form has the percent sign beside its field.
+func toleranceOf(asked url.Values) (float64, error) {
+	percent := asked.Get("tolerance")
+	if percent == "" {
+		return compare.UsualTolerance, nil
+	}
+	tolerance, err := compare.ParseTolerance(percent + "%")
+	if err != nil {
+		return 0, badRequest("tolerance %q: %v", percent, err)
+	}
+	return tolerance, nil
 }
 
 // comparePage writes the comparison itself.
@@ -87,57 +95,35 @@ func (s *site) comparePage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	base, err := s.side(asked["base"])
+	tolerance, err := toleranceOf(asked)
 	if err != nil {
 		return err
 	}
-	other, err := s.side(asked["new"])
+	c, err := compare.Loader(s.loadCompared).Compare(asked["base"], asked["new"], tolerance)
 	if err != nil {
 		return err
 	}
-	tolerance := float64(compare.UsualTolerance)
-	if percent, err := strconv.ParseFloat(asked.Get("tolerance"), 64); err == nil { // otherwise, it is empty
-		tolerance = percent / 100
-	}
-	var out bytes.Buffer
-	if err := html.WriteComparison(&out, compare.Compare(base, other, tolerance)); err != nil {
+	var page bytes.Buffer
+	if err := html.WriteComparison(&page, c); err != nil {
 		return err
 	}
-	shutIn(w.Header())
-	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(out.Bytes())
+	sendFramed(w, page.Bytes())
 	return nil
 }
 
-// compared reads what a comparison needs of a run, if it is as it was when the run was judged.
-func (f *found) compared() (compare.Run, error) {
-	stored, err := f.reader()
-	if err == nil {
-		err = stored.Intact(compare.Files...)
-	}
+// loadCompared is the compare.Loader for references of the form SCENARIO/ID.
+func (s *site) loadCompared(ref string) ([]compare.Run, error) {
+	f, err := s.open(split(ref))
 	if err != nil {
-		return compare.Run{}, err
+		return nil, err
 	}
-	return compare.Load(func(name string) ([]byte, error) { return fs.ReadFile(f.files.FS(), name) })
-}
-
-// side loads one side's runs.
-func (s *site) side(refs []string) (runs []compare.Run, err error) {
-	for _, ref := range refs {
-		f, err := s.open(split(ref))
-		if err != nil {
-			return nil, err
-		}
-		run, err := f.compared()
-		if errors.Is(err, fs.ErrNotExist) {
-			err = badRequest("run %s was not checked, and cannot be compared", ref)
-		} else if err != nil {
-			err = badRequest("run %s: %v", ref, err)
-		}
-		if err = errors.Join(err, f.files.Close()); err != nil {
-			return nil, err
-		}
-		runs = append(runs, run)
+	defer f.files.Close()
+	run, err := listing.Compared(f.path, f.files.FS())
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, badRequest("run %s was not checked, and cannot be compared", ref)
+	case err != nil:
+		return nil, badRequest("run %s: %v", ref, err)
 	}
-	return runs, nil
+	return []compare.Run{run}, nil
 }

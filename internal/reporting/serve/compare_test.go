@@ -40,9 +40,17 @@ func TestCompareRefuses(t *testing.T) {
 		many + "new=" + good: "at most 100",
 		"base=" + good + "&new=" + good + "&tolerance=x":   "tolerance &#34;x&#34;",
 		"base=" + good + "&new=" + good + "&tolerance=NaN": "tolerance",
+		"base=" + good + "&new=" + good + "&tolerance=101": "from 0 to 100",
 		"base=" + good + "&new=" + unjudged:                "was not checked",
 	} {
-		s.has(s.get("/compare/page?"+query, http.StatusBadRequest), want)
+		w := s.get("/compare/page?"+query, http.StatusBadRequest)
+		s.has(w, want)
+		if policy := w.Header().Get("Content-Security-Policy"); !strings.HasSuffix(policy, "frame-ancestors 'self'") {
+			t.Errorf("%s: the frame can't show the error: %s", query, policy)
+		}
+	}
+	for text, want := range map[string]string{"100": "100 %", "7 %": "7 %", " 2.5% ": "2.5 %"} {
+		s.has(s.get("/compare/page?base="+good+"&new="+good+"&tolerance="+url.QueryEscape(text), http.StatusOK), "tolerance "+want)
 	}
 	for _, ref := range []string{"calm/none", "calm", "../x", "/etc/passwd", ""} {
 		s.has(s.get("/compare/page?base="+url.QueryEscape(ref)+"&new="+good, http.StatusNotFound), "there is no run")

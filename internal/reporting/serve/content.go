@@ -8,9 +8,8 @@ import (
 	"io/fs"
 	"mime"
 	"net/http"
+	"os"
 	"path"
-	"strings"
-	"unicode/utf8"
 )
 
 // kinds are the types of the files that browsers show themselves. Everything else that is text is shown as text.
@@ -25,11 +24,15 @@ func readable(name string) bool {
 	return !known || kind == "application/json"
 }
 
-// raw sends a file as it is, shut off from everything else (filePolicy).
 func (s *site) raw(w http.ResponseWriter, r *http.Request, f *found) error {
-	file, info, err := f.open(r.PathValue("file"))
+	return sendFile(w, r, f.files, r.PathValue("file"), f.lacks(r.PathValue("file")))
+}
+
+// sendFile sends a file as it is, shut off from everything else (filePolicy).
+func sendFile(w http.ResponseWriter, r *http.Request, folder *os.Root, name string, missing error) error {
+	file, info, err := openRegular(folder, name)
 	if err != nil {
-		return err
+		return missing
 	}
 	defer file.Close()
 	kind := kinds[path.Ext(info.Name())]
@@ -53,69 +56,19 @@ func attachment(name string) string {
 	return mime.FormatMediaType("attachment", map[string]string{"filename": name})
 }
 
-// open opens a regular file of the run. os.Root keeps names and links from leading out of the folder.
-func (f *found) open(name string) (io.ReadSeekCloser, fs.FileInfo, error) {
-	missing := notFound(fmt.Sprintf("run %s has no file %q", f.id, name))
-	info, err := f.files.Stat(name)
+// lacks is the error for a file that the run doesn't have.
+func (f *found) lacks(name string) error {
+	return notFound(fmt.Sprintf("run %s has no file %q", f.id, name))
+}
+
+// openRegular opens a regular file. os.Root keeps names and links from leading out of the folder.
+func openRegular(folder *os.Root, name string) (*os.File, fs.FileInfo, error) {
+	info, err := folder.Stat(name)
 	if err != nil || !info.Mode().IsRegular() {
-		return nil, nil, missing // also a pipe, which would wait for its other end
+		return nil, nil, fs.ErrNotExist // also a pipe, which would wait for its other end
 	}
-	file, err := f.files.Open(name)
-	if err != nil {
-		return nil, nil, missing
-	}
-	return file, info, nil
-}
-
-// isText looks at a file's beginning, and goes back there.
-func isText(file io.ReadSeeker) bool {
-	start := make([]byte, 4096)
-	n, _ := io.ReadFull(file, start)
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return false
-	}
-	return plain(start[:n])
-}
-
-// plain reports whether data is text. A character cut off at the end is none of its faults.
-func plain(data []byte) bool {
-	for len(data) > 0 {
-		c, size := utf8.DecodeRune(data)
-		if c == 0 || c == utf8.RuneError && size == 1 && len(data) >= utf8.UTFMax {
-			return false
-		}
-		data = data[size:]
-	}
-	return true
-}
-
-// viewBytes is how much of a file its page shows.
-const viewBytes = 512 << 10
-
-func (s *site) view(w http.ResponseWriter, r *http.Request, f *found) error {
-	name := r.PathValue("file")
-	file, info, err := f.open(name)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	p, err := s.runPage(f)
-	if err != nil {
-		return err
-	}
-	data, err := io.ReadAll(io.LimitReader(file, viewBytes))
-	if err != nil {
-		return fmt.Errorf("read %s: %w", name, err)
-	}
-	body := map[string]any{"Name": name, "Raw": address(f.scenario, f.id, "raw", name), "Bytes": info.Size(), "Rest": info.Size() - int64(len(data))}
-	if plain(data) {
-		body["Text"] = strings.ToValidUTF8(string(data), "\uFFFD")
-		body["Markdown"] = path.Ext(name) == ".md"
-	} else {
-		body["Binary"] = true
-	}
-	p.Body = body
-	return s.show(w, http.StatusOK, "view", frame{Title: name, Tab: "runs", Run: p, Page: p})
+	file, err := folder.Open(name)
+	return file, info, err
 }
 
 // zip sends the whole run as one file, written as it is sent. What goes wrong on the way breaks the connection off, so
@@ -144,7 +97,7 @@ func (s *site) zip(w http.ResponseWriter, r *http.Request, f *found) error {
 }
 
 func (f *found) pack(archive *zip.Writer, file File) error {
-	in, _, err := f.open(file.Name)
+	in, _, err := openRegular(f.files, file.Name)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-// Package serve shows the store of runs in a browser: the list of them, each with its report and files, comparisons,
+// Package serve shows a directory of runs in a browser: each run with its report and files, the hunts, matrices, and comparisons,
 // and the run that is under way. It also serves a run's metrics while it goes on.
 //
 // docs/reference/serve.md lists the routes.

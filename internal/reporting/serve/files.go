@@ -10,22 +10,26 @@ import (
 	"time"
 )
 
+const reportFile = "report.html"
+
 // runPage is what the pages of one run have in common.
 type runPage struct {
 	Run
 	HasReport bool
 	Damage    string // what does not match its manifest; "" = nothing
+	Check     string // the command that judges it
 	Raw, Live string // addresses
 	Body      any
 }
 
 func (s *site) runPage(f *found) (*runPage, error) {
-	entry, err := s.entry(f)
+	entry, err := s.listedEntry(f)
 	if err != nil {
 		return nil, err
 	}
-	_, err = f.files.Stat("report.html")
-	return &runPage{Run: entry, HasReport: err == nil, Damage: s.catalog.damage(f), Raw: address(f.scenario, f.id, "raw/report.html"), Live: address(f.scenario, f.id, "live")}, nil
+	_, err = f.files.Stat(reportFile)
+	return &runPage{Run: entry, HasReport: err == nil, Damage: s.damages.of(f), Check: s.command("check " + f.id),
+		Raw: address(f.scenario, f.id, "raw", reportFile), Live: address(f.scenario, f.id, "live")}, nil
 }
 
 // ofRun gives a page the run that its address names.
@@ -50,7 +54,7 @@ func (s *site) run(w http.ResponseWriter, r *http.Request, f *found) error {
 }
 
 func (s *site) runJSON(w http.ResponseWriter, r *http.Request, f *found) error {
-	entry, err := s.entry(f)
+	entry, err := s.listedEntry(f)
 	if err != nil {
 		return err
 	}

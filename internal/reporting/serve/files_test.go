@@ -25,7 +25,7 @@ func TestRunPage(t *testing.T) {
 	if err := lost.Finish(); err != nil {
 		t.Fatal(err)
 	}
-	s.has(s.get(address("calm", lost.ID()), http.StatusOK), "NOT JUDGED", "whitewater check "+lost.ID())
+	s.has(s.get(address("calm", lost.ID()), http.StatusOK), "NOT CHECKED", "whitewater check "+lost.ID()+" --store elsewhere")
 	s.has(s.get("/runs/calm/20261122T061500Z-ffff/", http.StatusNotFound), "there is no run calm/20261122T061500Z-ffff")
 	s.has(s.get("/api/runs/calm/none", http.StatusNotFound), `{"error":"there is no run calm/none"}`)
 }
@@ -97,8 +97,9 @@ func TestRaw(t *testing.T) {
 func TestView(t *testing.T) {
 	s := open(t)
 	run := s.judged("calm", "2026-11-22T06:15:00Z", "PASS", 0)
-	long := strings.Repeat("a line of it\n", viewBytes/10)
-	for name, data := range map[string]string{"text.log": "<script>alert(1)</script>", "bytes.log": "a\x00b", "long.log": long, "cut.log": strings.Repeat("é", viewBytes/2-1) + "aéé"} {
+	long := "the start\n" + strings.Repeat("a line of it\n", viewBytes/10) + "panic: the end\n"
+	torn := "before the power loss\n" + strings.Repeat("\x00", 5000) + "after it\n"
+	for name, data := range map[string]string{"text.log": "<script>alert(1)</script>", "bytes.log": "a\x00b", "long.log": long, "torn.log": torn, "cut.log": "a" + strings.Repeat("é", viewBytes)} {
 		if err := run.Write(name, []byte(data)); err != nil {
 			t.Fatal(err)
 		}
@@ -106,8 +107,9 @@ func TestView(t *testing.T) {
 	at := address("calm", run.ID(), "view")
 	s.has(s.get(at+"/text.log", http.StatusOK), "&lt;script&gt;alert(1)&lt;/script&gt;")
 	s.has(s.get(at+"/bytes.log", http.StatusOK), "Binary file")
-	s.has(s.get(at+"/long.log", http.StatusOK), "kB more", "a line of it")
-	s.has(s.get(at+"/cut.log", http.StatusOK), "éa\uFFFD</pre>") // a character in two halves is still text
+	s.has(s.get(at+"/long.log", http.StatusOK), "the start", "a line of it\n</pre>", "kB omitted", ">a line of it", "panic: the end")
+	s.has(s.get(at+"/torn.log", http.StatusOK), "before the power loss\n[NUL × 5000]after it")
+	s.has(s.get(at+"/cut.log", http.StatusOK), "é\uFFFD</pre>") // a character in two halves is still text
 	s.has(s.get(at+"/none.log", http.StatusNotFound), "has no file")
 }
 

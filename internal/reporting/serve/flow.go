@@ -58,20 +58,22 @@ func newFlow() *flow {
 	return &flow{open: map[int]*sample{}, ops: map[string]*tally{}, members: map[history.NodeID]history.Status{}, faults: map[int]history.Fault{}}
 }
 
-func (f *flow) add(records []history.Record) {
-	for _, r := range records {
-		switch {
-		case r.Meta != nil:
-			f.meta = *r.Meta
-		case r.Return != nil:
-			f.op(r.Return)
-		case r.Fault != nil:
-			f.faults[r.Fault.ID] = *r.Fault
-			f.now = max(f.now, r.Fault.Start, r.Fault.End)
-		case r.Status != nil:
-			f.status(*r.Status)
-		}
+func (f *flow) add(r history.Record) {
+	switch {
+	case r.Meta != nil:
+		f.meta = *r.Meta
+	case r.Return != nil:
+		f.op(r.Return)
+	case r.Fault != nil:
+		f.faults[r.Fault.ID] = *r.Fault
+		f.now = max(f.now, r.Fault.Start, r.Fault.End)
+	case r.Status != nil:
+		f.status(*r.Status)
 	}
+}
+
+// update brings the latencies up to date after records were added, and forgets what is too old.
+func (f *flow) update() {
 	f.settle(int(f.now/time.Second) - openSeconds)
 	maps.DeleteFunc(f.faults, func(_ int, fault history.Fault) bool {
 		return fault.End > 0 && fault.End < f.now-secondsKept*time.Second
@@ -87,26 +89,38 @@ func (f *flow) op(op *history.Op) {
 	if s == nil {
 		return
 	}
-	name := latency.OpName(op.Request.Kind)
-	if f.ops[name] == nil {
-		f.ops[name] = &tally{times: latency.NewHistogram()}
-	}
-	t := f.ops[name]
-	switch op.Result.Outcome {
+	outcome := op.Result.Outcome
+	switch outcome {
 	case history.OK:
 		s.OK++
-		t.ok++
 	case history.Fail:
 		s.Fail++
-		t.fail++
 	default:
 		s.Unknown++
-		t.unknown++
 	}
-	if op.Result.Outcome != history.Fail { // one that was never answered took as long as its client waited, at least
-		t.times.RecordOutcome(op.Return-op.Due, op.Result.Outcome)
+	if outcome != history.Fail { // one that was never answered took as long as its client waited, at least
 		times.due, times.send = append(times.due, op.Return-op.Due), append(times.send, op.Return-op.Call)
 	}
+	if op.Stage == history.Load { // as in the report, the totals don't include the warm-up
+		name := latency.OpName(op.Request.Kind)
+		if f.ops[name] == nil {
+			f.ops[name] = &tally{times: latency.NewHistogram()}
+		}
+		f.ops[name].add(outcome, op.Return-op.Due)
+	}
+}
+
+func (t *tally) add(outcome history.Outcome, took time.Duration) {
+	switch outcome {
+	case history.OK:
+		t.ok++
+	case history.Fail:
+		t.fail++
+		return
+	default:
+		t.unknown++
+	}
+	t.times.RecordOutcome(took, outcome)
 }
 
 // at is a second with its sample, nil if it lies too far back. Seconds without any operation are there too: that
@@ -211,6 +225,8 @@ type opLine struct {
 	Unknown int64   `json:"unknown"`
 	P50     float64 `json:"p50"` // of the run so far, from due time
 	P99     float64 `json:"p99"`
+	// AtLeast names the percentiles that are only lower bounds, because unanswered operations reach them.
+	AtLeast []string `json:"at_least,omitempty"`
 }
 
 func (f *flow) memberLines() (lines []memberLine) {
@@ -256,8 +272,14 @@ func (f *flow) faultLines() (lines []faultLine) {
 func (f *flow) opLines() (lines []opLine) {
 	for _, name := range slices.Sorted(maps.Keys(f.ops)) {
 		t := f.ops[name]
-		lines = append(lines, opLine{Op: name, OK: t.ok, Fail: t.fail, Unknown: t.unknown,
-			P50: t.times.Quantile(.5).Seconds(), P99: t.times.Quantile(.99).Seconds()})
+		line := opLine{Op: name, OK: t.ok, Fail: t.fail, Unknown: t.unknown, P50: t.times.Quantile(.5).Seconds(), P99: t.times.Quantile(.99).Seconds()}
+		if !t.times.Exact(.5) {
+			line.AtLeast = append(line.AtLeast, "p50")
+		}
+		if !t.times.Exact(.99) {
+			line.AtLeast = append(line.AtLeast, "p99")
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }

@@ -95,14 +95,18 @@ func ours(hostport string, hosts []string) bool {
 	return slices.ContainsFunc(hosts, func(name string) bool { return strings.EqualFold(name, host) })
 }
 
-// pagePolicy lets a page load what this server has for it and nothing else.
-const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; frame-src 'self'; form-action 'self'; " +
-	"base-uri 'none'; frame-ancestors 'none'"
+// pagePolicy lets a page load what this server has for it and nothing else. framedPolicy also lets another page of the server show it.
+const (
+	ownSources = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; frame-src 'self'; form-action 'self'; " +
+		"base-uri 'none'; "
+	pagePolicy   = ownSources + "frame-ancestors 'none'"
+	framedPolicy = ownSources + "frame-ancestors 'self'"
+)
 
 // filePolicy is for the files of a run. They may hold anything, so they are shut into an origin of their own: a script
 // in one can draw its own page, and reach neither this server nor any other. The report's own policy is stricter yet.
-const filePolicy = "sandbox allow-scripts allow-popups allow-popups-to-escape-sandbox allow-downloads; default-src 'none'; script-src 'unsafe-inline'; " +
-	"style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'self'"
+const filePolicy = "sandbox allow-scripts allow-popups allow-popups-to-escape-sandbox allow-downloads allow-top-navigation-by-user-activation; " +
+	"default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'self'"
 
 // shutIn replaces the headers of a page by those of a run's file.
 func shutIn(h http.Header) {

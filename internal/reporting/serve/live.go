@@ -1,151 +1,42 @@
 package serve
 
 import (
-	"cmp"
 	"net/http"
-	"path/filepath"
 	"slices"
-	"strconv"
-	"sync"
-	"time"
 
-	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/html/chinese"
-	"github.com/whitewater-kv/whitewater/store"
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 )
-
-// follower follows one run. All who look at the run share it, so that its history is read once.
-type follower struct {
-	mu   sync.Mutex
-	tail *store.Tail
-	flow *flow
-	used time.Time // under the site's lock
-}
-
-// The bounds of following: runs at a time, and the parts of a long history that one look reads.
-const (
-	followersKept = 4
-	partsPerLook  = 16
-)
-
-// look reads what is new and tells of it.
-func (f *follower) look(tell func(*flow, bool)) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	behind := true // there is more to read
-	for range partsPerLook {
-		records, err := f.tail.Next()
-		if err != nil {
-			return err
-		}
-		if len(records) == 0 {
-			behind = false
-			break
-		}
-		f.flow.add(records)
-	}
-	tell(f.flow, behind)
-	return nil
-}
-
-// follow is the follower of a run. The one that wasn't used for the longest time makes room for it.
-func (s *site) follow(f *found) (*follower, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if one := s.followers[f.path]; one != nil {
-		one.used = s.now()
-		return one, nil
-	}
-	run, err := f.reader()
-	if err != nil {
-		return nil, err
-	}
-	if len(s.followers) >= followersKept {
-		var oldest string
-		for path, one := range s.followers {
-			if oldest == "" || one.used.Before(s.followers[oldest].used) {
-				oldest = path
-			}
-		}
-		delete(s.followers, oldest)
-	}
-	one := &follower{tail: run.Tail(), flow: newFlow(), used: s.now()}
-	s.followers[f.path] = one
-	return one, nil
-}
-
-// liveState is what a live page asks for once a second.
-type liveState struct {
-	Run       Run            `json:"run"`
-	Meta      *history.Meta  `json:"meta"`
-	Stage     string         `json:"stage"`
-	Behind    bool           `json:"behind,omitempty"` // a long history is still being read
-	Now       float64        `json:"now"`              // seconds of the run's clock
-	LoadStart float64        `json:"load_start"`
-	LoadEnd   float64        `json:"load_end"`
-	Leader    history.NodeID `json:"leader"`
-	Term      uint64         `json:"term"`
-	Seconds   []second       `json:"seconds"`
-	Ops       []opLine       `json:"ops"`
-	Members   []memberLine   `json:"members"`
-	Faults    []faultLine    `json:"faults"`
-}
-
-// liveJSON answers with the state of a run, and its seconds from "since" on.
-func (s *site) liveJSON(w http.ResponseWriter, r *http.Request) error {
-	since := 0
-	if text := r.URL.Query().Get("since"); text != "" {
-		var err error
-		if since, err = strconv.Atoi(text); err != nil {
-			return badRequest("since=%q: expected a whole number of seconds into the run", text)
-		}
-	}
-	f, err := s.find(r)
-	if err != nil {
-		return err
-	}
-	defer f.files.Close()
-	entry, err := s.entry(f)
-	if err != nil {
-		return err
-	}
-	one, err := s.follow(f)
-	if err != nil {
-		return err
-	}
-	state := liveState{Run: entry}
-	err = one.look(func(flow *flow, behind bool) { state.take(flow, behind, since) })
-	if err != nil {
-		return err
-	}
-	return writeJSON(w, http.StatusOK, state)
-}
-
-func (l *liveState) take(f *flow, behind bool, since int) {
-	meta := f.meta
-	l.Meta, l.Stage, l.Behind, l.Now = &meta, f.stage(), behind, f.now.Seconds()
-	l.LoadStart, l.LoadEnd = meta.LoadStart.Seconds(), meta.LoadEnd.Seconds()
-	l.Leader, l.Term = f.current(), f.term
-	from, _ := slices.BinarySearchFunc(f.seconds, since, func(s second, t int) int { return cmp.Compare(s.T, t) })
-	l.Seconds = append([]second{}, f.seconds[from:]...) // a copy: the flow goes on
-	l.Ops, l.Members, l.Faults = f.opLines(), f.memberLines(), f.faultLines()
-}
 
 // livePage is a live page before its script has filled it.
 type livePage struct {
 	*runPage
-	API   string
-	Drawn map[string]string // what the script writes, with its Chinese text
+	API    string
+	Window int // how many seconds its charts show
+	// Following is set if the page moves on to the next run when its own has ended.
+	Following *following
+	Drawn     map[string]string // what the script writes, with its Chinese text
 }
+
+// following is what a page that follows all runs shows besides the current one.
+type following struct {
+	Command   string     // that begins a run
+	Campaigns []campaign // those that are running, or that the latest runs belong to
+	Latest    []row      // the newest runs that have ended
+}
+
+// latestShown is the length of following.Latest.
+const latestShown = 5
 
 // drawn are the texts that the script of live pages writes, beside a run's reason.
 var drawn = []string{
 	"ok", "unknown", "fail", "longest", "time", "closed loop", "term", "none", "now", "took effect", "no effect seen", "none so far", "The report",
+	"not healed",
 	"The cluster is being launched.", "Warm-up: checked, not measured.", "Under load.", "Faults are healed, members catch up.",
 	"Every key is read through every member.", "The history is being checked.", "Reading what was recorded so far.",
 	"The run has ended, and was not checked. To check it:", "Lost the connection to the server:",
 	"leader", "follower", "no leader", "silent", "killed", "paused", "stopped", "exited", "running",
-	"PASS", "VIOLATION", "CLAIM MISSED", "UNKNOWN", "ENVIRONMENT", "INTERNAL ERROR", "INTERRUPTED", "RUNNING", "NOT JUDGED",
+	"PASS", "VIOLATION", "CLAIM MISSED", "UNKNOWN", "ENVIRONMENT", "INTERNAL ERROR", "INTERRUPTED", running, notChecked,
 }
 
 func inChinese(texts ...string) map[string]string {
@@ -158,55 +49,83 @@ func inChinese(texts ...string) map[string]string {
 	return all
 }
 
-func (s *site) live(w http.ResponseWriter, r *http.Request, f *found) error {
-	p, err := s.runPage(f)
+func (s *site) live(w http.ResponseWriter, r *http.Request) error {
+	follows := r.URL.Query().Has("follow")
+	f, err := s.find(r)
+	if err != nil && follows { // a hunt removes most of its runs as soon as they end
+		return s.current(w, r)
+	}
 	if err != nil {
 		return err
 	}
-	api := "/api" + address(f.scenario, f.id, "live")
-	return s.show(w, http.StatusOK, "live", frame{Title: "Live: " + f.id, Tab: "live", Run: p, Page: livePage{p, api, inChinese(append([]string{p.Reason}, drawn...)...)}})
+	defer f.files.Close()
+	run, err := s.runPage(f)
+	if err != nil {
+		return err
+	}
+	p := livePage{runPage: run, API: "/api" + address(f.scenario, f.id, "live"), Window: secondsKept, Drawn: inChinese(append([]string{run.Reason}, drawn...)...)}
+	if follows {
+		if p.Following, err = s.following(f.path); err != nil {
+			return err
+		}
+	}
+	return s.show(w, http.StatusOK, "live", frame{Title: "Live: " + f.id, Tab: "live", Run: run, Page: p})
+}
+
+// following returns what has happened around the run in a folder; "" = no run is shown.
+func (s *site) following(shown string) (*following, error) {
+	c, err := s.contents()
+	if err != nil {
+		return nil, err
+	}
+	ended := slices.DeleteFunc(c.runs, func(r listing.Run) bool { return r.Running || r.Path == shown })
+	f := &following{Command: s.command("run"), Latest: c.rows(ended[:min(len(ended), latestShown)])}
+	for _, e := range c.campaigns {
+		if e.Running || slices.ContainsFunc(f.Latest, func(r row) bool { return slices.Contains(e.Runs, r.Ref) }) {
+			f.Campaigns = append(f.Campaigns, e)
+		}
+	}
+	return f, nil
 }
 
 // current leads to the run under way; if there is none, its page waits for one.
 func (s *site) current(w http.ResponseWriter, r *http.Request) error {
-	runs, err := s.under()
+	runs, err := s.underWay()
 	if err != nil {
 		return err
 	}
-	if len(runs) == 0 {
-		return s.show(w, http.StatusOK, "live", frame{Title: "Live", Tab: "live", Page: livePage{}})
+	if len(runs) > 0 {
+		http.Redirect(w, r, runs[0].URL+"?follow", http.StatusFound)
+		return nil
 	}
-	http.Redirect(w, r, address(runs[0].Scenario, runs[0].ID, "live"), http.StatusFound)
-	return nil
+	f, err := s.following("")
+	if err != nil {
+		return err
+	}
+	return s.show(w, http.StatusOK, "live", frame{Title: "Live", Tab: "live", Page: livePage{Following: f}})
 }
 
 // currentJSON names the runs under way, the newest first.
 func (s *site) currentJSON(w http.ResponseWriter, _ *http.Request) error {
-	runs, err := s.under()
+	runs, err := s.underWay()
 	if err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, map[string]any{"runs": runs})
 }
 
-// under are the addresses of runs under way.
-func (s *site) under() ([]underWay, error) {
-	entries, err := runsIn(s.root)
-	if err != nil {
-		return nil, err
-	}
-	runs := []underWay{}
-	for _, e := range entries {
-		if !e.Finished && store.Running(e.Path) {
-			id, scenario := filepath.Base(e.Path), e.Scenario
-			runs = append(runs, underWay{scenario, id, address(scenario, id, "live")})
-		}
-	}
-	return runs, nil
-}
-
-type underWay struct {
+// runUnderWay is a run in progress, with the address of its live page.
+type runUnderWay struct {
 	Scenario string `json:"scenario"`
 	ID       string `json:"id"`
 	URL      string `json:"url"`
+}
+
+func (s *site) underWay() ([]runUnderWay, error) {
+	all, err := s.directory.Running()
+	runs := []runUnderWay{}
+	for _, r := range slices.DeleteFunc(all, isCluster) {
+		runs = append(runs, runUnderWay{r.Scenario, r.ID, address(r.Scenario, r.ID, "live")})
+	}
+	return runs, err
 }

@@ -68,7 +68,7 @@ func TestLive(t *testing.T) {
 	s.has(s.get("/api/live", http.StatusOK), `{"runs":[]}`)
 	run := s.begin("register-chaos", "2026-11-22T06:15:00Z")
 	at := address("register-chaos", run.ID(), "live")
-	if w := s.get("/live", http.StatusFound); w.Header().Get("Location") != at {
+	if w := s.get("/live", http.StatusFound); w.Header().Get("Location") != at+"?follow" {
 		t.Errorf("leads to %s", w.Header().Get("Location"))
 	}
 	s.has(s.get(at, http.StatusOK), `data-api="/api`+at+`"`, "RUNNING")
@@ -117,6 +117,34 @@ write: 1 ok, 1 fail, 1 unknown
 	s.get("/api"+at+"?since=soon", http.StatusBadRequest)
 }
 
+// A page that follows all runs lists those that have ended, and moves on if its own was removed.
+func TestFollowing(t *testing.T) {
+	s := open(t)
+	first := s.judged("calm", "2026-11-22T06:15:00Z", "PASS", 0)
+	s.has(s.get("/live", http.StatusOK), first.ID(), "whitewater run --store elsewhere")
+	next := address("calm", s.begin("calm", "2026-11-22T06:16:00Z").ID(), "live") + "?follow"
+	s.has(s.get(next, http.StatusOK), "data-follow", first.ID())
+	if w := s.get("/runs/calm/20261122T061500Z-ffff/live?follow", http.StatusFound); w.Header().Get("Location") != next {
+		t.Errorf("a run that was removed leads to %s", w.Header().Get("Location"))
+	}
+}
+
+// As in the report, the totals leave out the warm-up, and a percentile that an unanswered operation reaches is a lower bound.
+func TestTotals(t *testing.T) {
+	f := newFlow()
+	for _, op := range []history.Op{
+		{Stage: history.Warmup, Return: time.Second, Result: history.Result{Outcome: history.OK}},
+		{Stage: history.Load, Return: time.Second, Result: history.Result{Outcome: history.OK}},
+		{Stage: history.Load, Return: time.Second, Result: history.Result{Outcome: history.OK}},
+		{Stage: history.Load, Return: 5 * time.Second},
+	} {
+		f.add(history.Record{Return: &op})
+	}
+	if line := f.opLines()[0]; line.OK != 2 || line.Unknown != 1 || strings.Join(line.AtLeast, " ") != "p99" {
+		t.Errorf("%+v", line)
+	}
+}
+
 // Many look at once, at more runs than are kept, and each sees all of its run.
 func TestLiveMany(t *testing.T) {
 	s := open(t)
@@ -140,12 +168,13 @@ func TestLiveMany(t *testing.T) {
 // The flow keeps an hour; what is older, or told of late, changes nothing that was closed.
 func TestFlowBounds(t *testing.T) {
 	f := newFlow()
-	at := func(seconds int) []history.Record {
+	at := func(seconds int) history.Record {
 		end := time.Duration(seconds) * time.Second
-		return []history.Record{{Return: &history.Op{Due: end - time.Millisecond, Call: end, Return: end, Result: history.Result{Outcome: history.OK}}}}
+		return history.Record{Return: &history.Op{Due: end - time.Millisecond, Call: end, Return: end, Result: history.Result{Outcome: history.OK}}}
 	}
 	for _, t := range []int{1, 2, 2 + secondsKept, 2 + 100*secondsKept, 1} {
 		f.add(at(t))
+		f.update()
 	}
 	if n := len(f.seconds); n != secondsKept || f.seconds[n-1].T != 2+100*secondsKept || f.seconds[0].T != 3+99*secondsKept {
 		t.Errorf("%d seconds, from %d to %d", n, f.seconds[0].T, f.seconds[n-1].T)

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/reporting/html"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 //go:embed assets
@@ -25,14 +25,14 @@ var assets embed.FS
 // pages are the templates, one for each page, each with the frame around it.
 type pages map[string]*template.Template
 
-var pageNames = []string{"list", "run", "files", "view", "live", "compare", "problem"}
+var pageNames = []string{"list", "run", "files", "view", "live", "compare", "campaigns", "result", "problem"}
 
 func parsePages() (pages, error) {
 	p := pages{}
 	for _, name := range pageNames {
-		t, err := template.New(name).Funcs(html.Texts).Funcs(template.FuncMap{"bytes": bytesText, "count": claims.Thousands, "seconds": secondsText, "utc": utc,
-			"rate": summary.PerSecond, "markdown": markdown}).
-			ParseFS(assets, "assets/frame.gohtml", "assets/"+name+".gohtml")
+		t, err := template.New(name).Funcs(html.Texts).Funcs(template.FuncMap{"bytes": bytesText, "time": localTime,
+			"plural": spelling.Count[int], "markdown": markdown}).
+			ParseFS(assets, "assets/frame.gohtml", "assets/parts.gohtml", "assets/"+name+".gohtml")
 		if err != nil {
 			return nil, fmt.Errorf("parse page %s: %w", name, err)
 		}
@@ -47,6 +47,7 @@ type frame struct {
 	Program string
 	Tab     string   // which entry of the bar is this page's
 	Full    bool     // the page fills the window
+	Framed  bool     // the page stands in a frame of another one, which has the bar
 	Run     *runPage // whose page it is; nil = no run's
 	Page    any
 }
@@ -82,8 +83,31 @@ func (s *site) answer(work func(http.ResponseWriter, *http.Request) error) http.
 			_ = writeJSON(w, p.status, map[string]string{"error": p.text})
 			return
 		}
-		_ = s.show(w, p.status, "problem", frame{Title: http.StatusText(p.status), Page: p.text})
+		_, inFrame := errors.AsType[framedError](err)
+		_ = s.show(w, p.status, "problem", frame{Title: http.StatusText(p.status), Framed: inFrame, Page: p.text})
 	})
+}
+
+// framedError is an error of a route whose answer another page shows in a frame.
+type framedError struct{ error }
+
+func (e framedError) Unwrap() error { return e.error }
+
+// framed marks such a route, so that its errors can be shown in the frame, too.
+func framed(work func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if err := work(w, r); err != nil {
+			return framedError{err}
+		}
+		return nil
+	}
+}
+
+// sendFramed sends a page that a command would have written to a file.
+func sendFramed(w http.ResponseWriter, page []byte) {
+	shutIn(w.Header())
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	_, _ = w.Write(page) // a reader that has gone needs no answer
 }
 
 // show writes a page. It is filled before anything is sent, so that an error in it is an answer of its own.
@@ -93,7 +117,11 @@ func (s *site) show(w http.ResponseWriter, status int, name string, f frame) err
 	if err := s.pages[name].ExecuteTemplate(&out, "frame", f); err != nil {
 		return fmt.Errorf("fill page %s: %w", name, err)
 	}
-	w.Header().Set("Content-Security-Policy", pagePolicy)
+	policy := pagePolicy
+	if f.Framed {
+		policy = framedPolicy
+	}
+	w.Header().Set("Content-Security-Policy", policy)
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = w.Write(out.Bytes()) // a reader that has gone needs no answer
@@ -134,11 +162,5 @@ func (s *site) asset(w http.ResponseWriter, r *http.Request) error {
 
 func bytesText(n int64) string { return claims.ShowBytes(float64(n)) }
 
-func secondsText(s float64) string {
-	if s == 0 {
-		return ""
-	}
-	return claims.ShowDuration(time.Duration(s * float64(time.Second)).Round(time.Millisecond))
-}
-
-func utc(t time.Time) string { return t.UTC().Format(time.DateTime) }
+// localTime shows a time as "whitewater ls" does. It adds the zone, because the reader may be in another one.
+func localTime(t time.Time) string { return t.Local().Format(time.DateTime + " MST") }

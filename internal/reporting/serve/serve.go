@@ -7,10 +7,12 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -23,24 +25,24 @@ type Options struct {
 
 // site is the store as a web site.
 type site struct {
-	root    string
-	program string
-	now     func() time.Time
-	pages   pages
-	catalog *catalog
+	directory *listing.Directory
+	program   string
+	now       func() time.Time
+	pages     pages
+	damages   damages
 
 	mu        sync.Mutex
 	followers map[string]*follower // by the run's path
 }
 
-// Handler serves the runs under root, which need not exist yet.
-func Handler(root string, opts Options) (http.Handler, error) {
+// Handler serves a directory of runs.
+func Handler(directory *listing.Directory, opts Options) (http.Handler, error) {
 	templates, err := parsePages()
 	if err != nil {
 		return nil, err
 	}
-	s := &site{root: root, program: cmp.Or(opts.Program, "whitewater"), now: opts.Now, pages: templates, catalog: newCatalog(root),
-		followers: map[string]*follower{}}
+	s := &site{directory: directory, program: cmp.Or(opts.Program, "whitewater"), now: opts.Now, pages: templates,
+		damages: damages{byPath: map[string]damage{}}, followers: map[string]*follower{}}
 	if s.now == nil {
 		s.now = time.Now
 	}
@@ -66,7 +68,7 @@ func (s *site) find(r *http.Request) (*found, error) {
 
 func (s *site) open(scenario, id string) (*found, error) {
 	missing := notFound("there is no run " + path.Join(scenario, id))
-	root, err := os.OpenRoot(s.root)
+	root, err := os.OpenRoot(s.directory.Root)
 	if err != nil {
 		return nil, missing
 	}
@@ -84,22 +86,45 @@ func (s *site) open(scenario, id string) (*found, error) {
 	if err != nil {
 		return nil, missing
 	}
-	return &found{scenario: scenario, id: id, path: filepath.Join(s.root, scenario, id), files: files}, nil
+	return &found{scenario: scenario, id: id, path: filepath.Join(s.directory.Root, scenario, id), files: files}, nil
 }
 
-// entry is the run as the list has it.
+// entry is the run without what depends on the rest of the directory.
 func (s *site) entry(f *found) (Run, error) {
-	run, ok := s.catalog.find(f.path)
+	run, ok := s.directory.Run(f.path)
 	if !ok {
 		return Run{}, notFound("there is no run " + path.Join(f.scenario, f.id))
 	}
-	return run, nil
+	return newRun(run), nil
+}
+
+// listedEntry is the run as the list has it.
+func (s *site) listedEntry(f *found) (Run, error) {
+	c, err := s.contents()
+	if err != nil {
+		return Run{}, err
+	}
+	if at := slices.IndexFunc(c.runs, func(r listing.Run) bool { return r.Path == f.path }); at >= 0 {
+		return newRow(c.runs[at], c.origins).Run, nil
+	}
+	return s.entry(f)
+}
+
+// command returns a command line for the reader that works on this directory.
+func (s *site) command(arguments string) string {
+	return cmp.Or(s.directory.Program, "whitewater") + " " + arguments + s.directory.Option
 }
 
 // address is the path of a run's page; more names what is below it.
 func address(scenario, id string, more ...string) string {
 	below := url.URL{Path: strings.Join(more, "/")}
 	return "/runs/" + url.PathEscape(scenario) + "/" + url.PathEscape(id) + "/" + below.EscapedPath()
+}
+
+// split takes SCENARIO/ID apart.
+func split(ref string) (scenario, id string) {
+	scenario, id, _ = strings.Cut(ref, "/")
+	return scenario, id
 }
 
 // reader opens a run for the store, once its folder was found.

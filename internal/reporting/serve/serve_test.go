@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -24,7 +26,7 @@ type shop struct {
 func open(t *testing.T) *shop {
 	t.Helper()
 	root := filepath.Join(t.TempDir(), "runs")
-	handler, err := Handler(root, Options{Program: "whitewater test", Hosts: []string{"lab.example"}})
+	handler, err := Handler(&listing.Directory{Root: root, Program: "whitewater", Option: " --store elsewhere"}, Options{Program: "whitewater test", Hosts: []string{"lab.example"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +98,7 @@ func TestHeaders(t *testing.T) {
 	s := open(t)
 	run := s.judged("calm", "2026-11-22T06:15:00Z", "PASS", 0)
 	at := address("calm", run.ID())
-	for _, page := range []string{"/", at, at + "files", at + "live", at + "view/verdict.json", "/live", "/nowhere", "/assets/live.js", "/api/runs"} {
+	for _, page := range []string{"/", at, at + "files", at + "live", at + "view/verdict.json", "/live", "/campaigns", "/findings", "/nowhere", "/assets/live.js", "/api/runs"} {
 		r := httptest.NewRequest("GET", page, nil)
 		r.Host = "localhost"
 		w := httptest.NewRecorder()
@@ -187,11 +189,17 @@ func TestPaths(t *testing.T) {
 	if err := os.Symlink(filepath.Dir(s.root), filepath.Join(s.root, "elsewhere")); err != nil {
 		t.Fatal(err)
 	}
+	err := errors.Join(os.MkdirAll(filepath.Join(s.root, "hunts/h"), 0o755), os.Symlink(outside, filepath.Join(s.root, "hunts/h/link")),
+		os.Symlink(outside, filepath.Join(s.root, "matrix-link.html")))
+	if err != nil {
+		t.Fatal(err)
+	}
 	at := address("calm", run.ID())
 	for _, target := range []string{
 		at + "raw/link", at + "raw/relative", at + "raw/folder/secret", at + "view/link", at + "raw/%2e%2e/%2e%2e/%2e%2e/secret", at + "raw/..%2f..%2f..%2fsecret",
 		at + "raw/%2fetc%2fpasswd", at + "raw/", at + "raw/nodes", at + "view/%00", "/runs/calm/latest/", "/runs/calm/..%2f..%2fsecret/raw/x", "/runs/../secret/",
 		"/runs/%2e%2e/runs/raw/x", "/runs/elsewhere/runs/raw/secret", "/runs/calm/nothing/", "/api/runs/calm/latest", "/assets/frame.gohtml", "/assets/..%2fserve.go",
+		"/hunts/h/..%2f..%2f..%2fsecret", "/hunts/h/link", "/matrices/..%2fsecret/page", "/matrices/matrix-link/page",
 	} {
 		r := httptest.NewRequest("GET", target, nil)
 		r.Host = "localhost"

@@ -1,11 +1,13 @@
 package hunt
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/machine/filelock"
@@ -27,6 +29,9 @@ func (s Store) claim(opts Options) (*State, *os.File, error) {
 	return state, lock, nil
 }
 
+// lockTimeout is how long a hunt waits for its lock, because Store.Running holds that for a moment.
+const lockTimeout = 200 * time.Millisecond
+
 func (s Store) lockFolder(state *State) (*os.File, error) {
 	if !state.stored {
 		if err := s.createFolder(state); err != nil {
@@ -34,8 +39,13 @@ func (s Store) lockFolder(state *State) (*os.File, error) {
 		}
 	}
 	lock, err := os.Open(s.folder(state))
-	if err != nil || filelock.Try(lock) {
-		return lock, err
+	if err != nil {
+		return nil, err
+	}
+	briefly, cancel := context.WithTimeout(context.Background(), lockTimeout)
+	defer cancel()
+	if filelock.Wait(briefly, lock) == nil {
+		return lock, nil
 	}
 	lock.Close()
 	return nil, errors.New("another process is running this hunt; wait for it, or choose another --seed")

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -12,27 +11,14 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
-	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
-
-// SettingsOf returns the settings of the scenario of a stored run; nil = it has none that this version can read.
-func SettingsOf(folder string) map[string]string {
-	data, err := os.ReadFile(filepath.Join(folder, harness.ScenarioFile))
-	if err != nil {
-		return nil
-	}
-	s, err := scenarios.Parse(harness.ScenarioFile, data, scenarios.Names{})
-	if err != nil {
-		return nil
-	}
-	return s.Settings()
-}
 
 // selector matches the start of FIELD=VALUE,FIELD=VALUE.
 var selector = regexp.MustCompile(`^[a-z][a-z.-]*=`)
@@ -46,7 +32,7 @@ func selected(root, ref string) ([]string, error) {
 	}
 	settings := map[string]map[string]string{}
 	for _, folder := range folders {
-		settings[folder] = SettingsOf(folder)
+		settings[folder] = listing.SettingsOf(folder)
 	}
 	for _, term := range termsOf(ref) {
 		path, value, _ := strings.Cut(term, "=")

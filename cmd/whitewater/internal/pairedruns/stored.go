@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
+	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -16,30 +17,9 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// Load loads a side: stores, runs, baseline files, and settings.
-func Load(root string, refs []string) (runs []compare.Run, err error) {
-	for _, ref := range refs {
-		found, err := loadOne(root, ref)
-		if err != nil {
-			return nil, err
-		}
-		runs = append(runs, found...)
-	}
-	return distinct(runs), nil
-}
-
-// distinct counts a run once, by whatever names it was given: twice, through the links latest and current, in a baseline
-// too.
-func distinct(runs []compare.Run) (once []compare.Run) {
-	seen := map[string]bool{}
-	for _, r := range runs {
-		id := fmt.Sprintf("%s/%s/%d", r.Document.Scenario, r.Document.Run, r.Document.Seed)
-		if r.Document.Run == "" || !seen[id] {
-			once = append(once, r)
-		}
-		seen[id] = true
-	}
-	return once
+// Loader loads the sides of a comparison from stores, runs, baseline files, and settings.
+func Loader(root string) compare.Loader {
+	return func(ref string) ([]compare.Run, error) { return loadOne(root, ref) }
 }
 
 func loadOne(root, ref string) ([]compare.Run, error) {
@@ -74,18 +54,14 @@ func loadOne(root, ref string) ([]compare.Run, error) {
 	}
 	var runs []compare.Run
 	for _, folder := range folders {
-		stored, err := store.Open(root, folder)
-		if err == nil {
-			err = stored.Intact(compare.Files...)
-		}
-		if err != nil {
+		run, err := listing.Compared(folder, os.DirFS(folder))
+		if _, damaged := errors.AsType[listing.DamageError](err); damaged {
 			return nil, failure.Environment(err)
 		}
-		run, err := compare.Load(func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(folder, name)) })
 		if err != nil {
 			return nil, failure.Usagef("run %s: %w", folder, err)
 		}
-		run.Settings, run.Dir, run.SelectedBy = SettingsOf(folder), folder, selectedBy
+		run.SelectedBy = selectedBy
 		runs = append(runs, run)
 	}
 	return runs, nil

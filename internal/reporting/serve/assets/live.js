@@ -2,12 +2,12 @@
 // The live page: asks once a second what is new, and draws it. It never asks while the page is hidden.
 (() => {
   const $ = (id) => document.getElementById(id);
-  const page = $("live"), api = page.dataset.api, every = 1000, shown = 600;
+  const page = $("live"), api = page.dataset.api, every = 1000, shown = Number(page.dataset.window), follows = "follow" in page.dataset;
   const put = (id, text) => { const e = $(id); if (e.textContent !== text) e.textContent = text; };
   const get = async (url) => {
     const answer = await fetch(url, { cache: "no-store" });
     const body = await answer.json();
-    if (!answer.ok) throw new Error(body.error);
+    if (!answer.ok) throw Object.assign(new Error(body.error), { status: answer.status });
     return body;
   };
   function repeat(work) {
@@ -18,14 +18,19 @@
     again();
   }
 
+  // toNextRun goes to the run that is under way, and says whether there is one.
+  async function toNextRun() {
+    try {
+      const { runs } = await get("/api/live");
+      if (runs.length) location.replace(runs[0].url + "?follow");
+      return runs.length > 0;
+    } catch {
+      return false; // the server is gone: it may come back
+    }
+  }
+
   if (!api) {
-    repeat(async () => {
-      try {
-        const { runs } = await get("/api/live");
-        if (runs.length) return location.reload(), true;
-      } catch { /* the server is gone: it may come back */ }
-      return false;
-    });
+    repeat(toNextRun);
     return;
   }
 
@@ -39,7 +44,8 @@
     launch: "The cluster is being launched.", "warm-up": "Warm-up: checked, not measured.", load: "Under load.", healing: "Faults are healed, members catch up.",
     "final reads": "Every key is read through every member.", checking: "The history is being checked.",
   };
-  let seconds = [], state = null, followed = false;
+  let seconds = [], state = null;
+  const isRunning = () => state.run.state === "running";
 
   // Faults lie behind the curves, to the present while they last.
   function bands(u) {
@@ -66,7 +72,7 @@
     const u = new uPlot({
       width: Math.max(240, e.clientWidth), height: 200, padding: [12, 16, 0, 0], cursor: { sync: { key: "live" }, drag: { x: false, y: false } },
       scales: { x: { time: false }, y }, legend: { live: true },
-      axes: [axis({ grid: { show: false }, size: 28, space: 60, incrs: [1, 2, 5, 10, 20, 30, 60, 120, 300, 600], values: (_, at) => at.map((v) => v + " s") }), axis({ size: 58, space: 36, values: (_, at) => at.map((v) => v == null ? "" : format(v)), ...more })],
+      axes: [axis({ grid: { show: false }, size: 28, space: 60, incrs: [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800], values: (_, at) => at.map((v) => v + " s") }), axis({ size: 58, space: 36, values: (_, at) => at.map((v) => v == null ? "" : format(v)), ...more })],
       series: [{ label: say("time"), value: (_, v) => v == null ? "–" : v + " s" }, ...series], hooks: { drawClear: [bands] },
     }, series.map(() => []).concat([[]]), e);
     charts.push(u);
@@ -121,16 +127,14 @@
     put("clock", clock(Math.max(0, state.now - state.load_start)));
   }
   function words() {
-    const run = state.run, running = run.state === "running";
-    const title = run.verdict || (running ? "RUNNING" : "NOT JUDGED");
+    const run = state.run, running = isRunning();
+    const title = run.verdict || (running ? "RUNNING" : "NOT CHECKED");
     put("words", say(title));
     document.title = say(title) + " · Whitewater";
     $("verdict").className = "verdict " + (run.verdict ? (run.exit_code === 0 ? "good" : [1, 3, 70].includes(run.exit_code) ? "bad" : "open") : "open");
     const ended = run.state === "finished" && run.verdict;
-    if (ended && followed && !state.behind) return location.reload(), true; // for the page's head: verdict, report, size
-    followed = followed || running;
     const stopped = "The run has ended, and was not checked. To check it:";
-    const reason = ended ? say(run.reason) + " " : running ? say(state.behind ? "Reading what was recorded so far." : stages[state.stage] || state.stage) : say(stopped) + " whitewater check " + run.id;
+    const reason = ended ? say(run.reason) + " " : running ? say(state.behind ? "Reading what was recorded so far." : stages[state.stage] || state.stage) : say(stopped) + " " + page.dataset.check;
     if ($("reason").textContent !== reason + (ended ? say("The report") : "")) {
       $("reason").textContent = reason;
       if (ended) {
@@ -139,16 +143,17 @@
         $("reason").append(link);
       }
     }
-    return ended && !state.behind;
   }
   function tables() {
     $("members").replaceChildren(...(state.members || []).map((m) => element("li", m.node + " " + say(m.state), m.state)));
-    $("faults").replaceChildren(...(state.faults || []).slice(-30).reverse().map((f) => row(f.text, [
-      [clock(f.start - state.load_start) + " – " + (f.end == null ? say("now") : clock(f.end - state.load_start)), "n"],
+    $("faults").replaceChildren(...(state.faults || []).toReversed().map((f) => row(f.text, [
+      [clock(f.start - state.load_start) + " – " + (f.end == null ? say(isRunning() ? "now" : "not healed") : clock(f.end - state.load_start)), "n"],
       [f.error || (f.took_effect ? say("took effect") : f.end == null ? "" : say("no effect seen")), f.error ? "wide" : ""],
     ], f.end == null ? "lasting" : "")));
-    if (!(state.faults || []).length) $("faults").replaceChildren(row(say("none so far"), []));
-    $("ops").replaceChildren(...(state.ops || []).map((o) => row(o.op, [count(o.ok), count(o.fail), count(o.unknown), duration(o.p50), duration(o.p99)].map((text) => [text, "n"]))));
+    if (!(state.faults || []).length) $("faults").replaceChildren(row(say(isRunning() ? "none so far" : "none"), []));
+    const percentile = (o, name) => [(o.at_least?.includes(name) ? "≥ " : "") + duration(o[name]), "n latency"];
+    const counts = (o) => [o.ok, o.fail, o.unknown].map((n) => [count(n), "n"]);
+    $("ops").replaceChildren(...(state.ops || []).map((o) => row(o.op, [...counts(o), percentile(o, "p50"), percentile(o, "p99")])));
   }
 
   window.addEventListener("resize", () => charts.forEach((u) => u.setSize({ width: Math.max(240, u.root.parentElement.clientWidth), height: 200 })));
@@ -159,20 +164,32 @@
     if (state) words(), numbers(), tables(), draw();
   };
 
+  // moveOn is for a run that has ended or is gone. The server knows what to show for it: its verdict, its report, or another run.
+  async function moveOn(stale) {
+    if (follows && await toNextRun()) return;
+    if (stale) location.reload();
+    else if (follows) repeat(toNextRun);
+  }
+
   repeat(async () => {
     try {
       // The last seconds are asked for again: what was answered in them may have come in meanwhile.
       const since = seconds.length ? seconds[seconds.length - 1].t - 4 : -1;
       state = await get(api + "?since=" + since);
-      seconds = seconds.filter((s) => s.t < since).concat(state.seconds).slice(-shown);
-      const ended = words();
-      numbers();
-      tables();
-      draw();
-      return ended;
     } catch (err) {
-      put("reason", say("Lost the connection to the server:") + " " + err.message);
-      return false;
+      const removed = err.status === 404;
+      if (removed) moveOn(true);
+      else put("reason", say("Lost the connection to the server:") + " " + err.message);
+      return removed;
     }
+    const first = state.seconds.length ? state.seconds[0].t : Infinity;
+    seconds = seconds.filter((s) => s.t < first).concat(state.seconds).slice(-shown);
+    words();
+    numbers();
+    tables();
+    draw();
+    const over = !isRunning() && !state.behind;
+    if (over) moveOn(!page.classList.contains("ended"));
+    return over;
   });
 })();
