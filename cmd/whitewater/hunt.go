@@ -166,8 +166,8 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 			return cmp.Or(exit(c.Signal()), err)
 		}
 		defer end()
-		opts := call.options
-		opts.Space, err = call.search.space(ctx, a, r, base, call.programs)
+		opts, upgrades := call.options, call.planUpgrades(base, olderBuild, change)
+		opts.Space, err = call.search.space(ctx, a, r, base, call.programs, upgrades.from != "")
 		if err == nil && change != nil && change.NotAimed != "" {
 			err = r.checkBaseStarts(ctx, c, change.Pair)
 		}
@@ -177,7 +177,7 @@ func (a *app) hunt(call *huntCall, timeGiven bool) error {
 		if err != nil {
 			return cmp.Or(exit(c.Signal()), err)
 		}
-		call.planUpgrades(&opts, olderBuild, change)
+		upgrades.applyTo(&opts)
 		c.Budget = call.budget + opts.Overtime
 		opts.SideBySide, opts.UntilUntraceable = c.Admits != nil, !chosen
 		return a.conductHunt(ctx, call, c, opts)
@@ -208,9 +208,6 @@ func (a *app) conductHunt(ctx context.Context, call *huntCall, c campaign.Campai
 	opts.Again, opts.Warnings = followup.CallWith(followup.WithoutFlag(a.args, "--seed")), r.notes.take()
 	opts.Verbose, opts.Width = a.layout(r)
 	opts.Space.Gaps = append(opts.Space.Gaps, r.untested.take()...)
-	if opts.Space.UpgradeFrom != "" {
-		opts.Space.Gaps = withoutUpgrades(opts.Space.Gaps)
-	}
 	h, err := hunt.Open(opts)
 	if err != nil {
 		return err

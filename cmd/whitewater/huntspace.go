@@ -65,12 +65,12 @@ func (s *searching) programShare() (string, error) {
 }
 
 // space returns what a hunt can draw for a store, and says what the machines don't allow.
-func (s *searching) space(ctx context.Context, a *app, r *running, base *scenarios.Scenario, programs string) (*hunt.Space, error) {
+func (s *searching) space(ctx context.Context, a *app, r *running, base *scenarios.Scenario, programs string, upgrades bool) (*hunt.Space, error) {
 	if name := s.fileSystem.String(); name != "all" {
 		base.Target.FileSystem = name
 	}
 	options := s.options()
-	options.Programs = programs
+	options.Programs, options.Upgrades = programs, upgrades
 	space, gaps, err := huntspace.Of(ctx, r.Runner, base, options)
 	a.announceUntested(r, gaps)
 	if file := base.Target.Name; err == nil && scenarios.IsTargetFile(file) {

@@ -50,7 +50,12 @@ func newCandidates(ctx context.Context, r *runner.Runner, base *scenarios.Scenar
 	}
 	c.driver, _ = r.Driver(base, store) // the scenario is valid
 	if c.driver.Profile != nil && c.driver.Profile("").Tools {
-		c.faults = append(c.faults, hunt.FaultsWithOtherPrograms()...)
+		for _, f := range hunt.FaultsWithOtherPrograms() {
+			onlyInUpgradeScenarios := o.Upgrades && f.Needs(nemesis.Releases) && !c.buildsOtherPrograms()
+			if !onlyInUpgradeScenarios { // those account for their faults themselves
+				c.faults = append(c.faults, f)
+			}
+		}
 	}
 	for _, w := range workloads.All {
 		if w.Traits.NativeAppend && store != nil && slices.Contains(store.Supports, history.Append.Function()) {
@@ -111,6 +116,11 @@ func (c *candidates) isTooLarge(fault string) bool {
 	return err == nil && c.hasFixedSize() && f.Least > c.base.Target.Nodes
 }
 
+// buildsOtherPrograms reports whether any scenario of the hunt can get another release of the store, or its tool for snapshots.
+func (c *candidates) buildsOtherPrograms() bool {
+	return c.simulated && !fit.TracedOf(c.base, c.store).Server
+}
+
 // search declares what a hunt can't draw, although a single run could have it.
 func (c *candidates) search(r capability.Requirement) *capability.Lack {
 	var all []capability.Declaration
@@ -119,7 +129,7 @@ func (c *candidates) search(r capability.Requirement) *capability.Lack {
 		lack := capability.Lack{Reason: "a hunt only has it in its own upgrade scenarios", Remedy: "ask for those with --base or --upgrade-from"}
 		all = append(all, capability.Without(lack, capability.Releases))
 	}
-	if !c.simulated || fit.TracedOf(c.base, c.store).Server {
+	if !c.buildsOtherPrograms() {
 		lack := capability.Lack{Reason: "a hunt only builds the other programs for it if the server is simulated from its source"}
 		all = append(all, capability.Without(lack, capability.Releases, capability.Snapshots))
 	}

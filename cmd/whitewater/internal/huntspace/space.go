@@ -29,6 +29,7 @@ type Options struct {
 	DefaultSettings bool
 	Programs        string // as in hunt.Space
 	NamesPrograms   bool   // the user has chosen that
+	Upgrades        bool   // the hunt has upgrade scenarios
 	// These say that the hunt keeps to the base scenario's networks, number of members, workloads, and random faults.
 	Net, Nodes, Workloads, Faults bool
 }
