@@ -50,9 +50,9 @@ func (g *loadWorkers) newWorker(place int, node history.NodeID, client cluster.C
 func (w *worker) closedLoop(ctx context.Context, take func() bool) {
 	defer w.prepare(ctx)()
 	defer w.leave(ctx)
-	for ctx.Err() == nil && w.run.Rec.Now() < w.run.LoadEnd() {
+	for ctx.Err() == nil && w.Last.Return < w.run.LoadEnd() {
 		if _, shut := w.run.Gates.Since(w.Node); shut {
-			if w.run.Until(ctx, w.run.Rec.Now()+gateLook) != nil {
+			if now := w.run.Rec.Now(); now >= w.run.LoadEnd() || w.run.Until(ctx, now+gateLook) != nil {
 				return
 			}
 			continue

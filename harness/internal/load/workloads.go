@@ -123,9 +123,13 @@ func (k *Workloads) aim(ctx context.Context) error {
 // openClients opens the connections of a load, and makes its workers.
 func (k *Workloads) openClients(ctx context.Context, group *loadWorkers) error {
 	load, conns := &group.load, k.conns(group.load)
+	opened := conns
+	if !plans.IsOpen(*load) && k.ConnectionPerRequest && !k.StartsPrograms() {
+		opened = k.clients(*load) // each worker needs a connection all the time, and it is faster if it keeps the same one
+	}
 	var nodes []history.NodeID
-	for i := range conns {
-		nodes = append(nodes, k.targets[(k.part+i)%len(k.targets)])
+	for i := range opened {
+		nodes = append(nodes, k.targets[(k.part+i%conns)%len(k.targets)])
 	}
 	clients, err := k.connect(ctx, k.workerDialler(), nodes)
 	if err != nil {
@@ -138,7 +142,7 @@ func (k *Workloads) openClients(ctx context.Context, group *loadWorkers) error {
 	}
 	for i := range k.clients(*load) {
 		place := i*max(k.parts, 1) + k.part
-		group.workers = append(group.workers, group.newWorker(place, nodes[i%conns], clients[i%conns]))
+		group.workers = append(group.workers, group.newWorker(place, nodes[i%opened], clients[i%opened]))
 	}
 	return nil
 }

@@ -63,14 +63,21 @@ func (l *Limiter) Allow() bool {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if !l.limits() { // the usual case, which needs no clock
+		return true
+	}
 	now := l.cfg.Now()
-	if rate := l.rate(now); rate > 0 && l.next > now+burst {
+	if l.next > now+burst {
+		rate := l.rate(now)
 		l.lowest = min(cmp.Or(l.lowest, rate), rate)
 		return false
 	}
 	l.reserve(&l.next, 1)
 	return true
 }
+
+// limits reports whether there is a limit at the moment. The caller holds mu.
+func (l *Limiter) limits() bool { return l.cfg.MaxRate > 0 || l.adapted > 0 || l.silent }
 
 // Wait blocks until a request may be sent, or until ctx ends.
 func (l *Limiter) Wait(ctx context.Context) {
