@@ -52,7 +52,7 @@ func NewRecorder(meta Meta) *Recorder {
 // its History is not complete.
 func NewPassingRecorder(meta Meta) *Recorder {
 	r := NewRecorder(meta)
-	r.passing, r.undrained.full = true, make(chan struct{}, 1)
+	r.passing, r.undrained.full, r.undrained.batch = true, make(chan struct{}, 1), batchOps()
 	return r
 }
 

@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"unsafe"
@@ -13,8 +14,9 @@ const undrainedBytes = 4 << 20
 // undrained measures what a passing recorder holds. Events, log entries, and long answers can come faster than they are
 // written, because everything that a member has is read at the end of a run.
 type undrained struct {
-	full chan struct{}
-	ops  atomic.Int64
+	full  chan struct{}
+	batch int64 // see batchOps
+	ops   atomic.Int64
 
 	mu      sync.Mutex
 	bytes   int
@@ -48,20 +50,28 @@ func (b *undrained) add(bytes int) {
 	b.signal()
 }
 
-// undrainedOps is after how many operations a passing recorder asks to be drained. Then they are still in the processor's cache, and the
+// batchOps returns after how many operations a passing recorder asks to be drained. Then they are still in the processor's cache, and the
 // garbage collector has little to look through. On a single core, no request is sent while they are written, so that must take less time
-// than a fast store needs for the requests that it already has.
-const undrainedOps = 256
+// than a fast store needs for the requests that it already has. Otherwise, larger batches are cheaper, because each one has a line for
+// every open request.
+func batchOps() int64 {
+	if runtime.GOMAXPROCS(0) == 1 {
+		return largestBatch / 4
+	}
+	return largestBatch
+}
 
-// smallOp is the weight up to which an operation is only counted.
-const smallOp = undrainedBytes / undrainedOps
+const (
+	largestBatch = 1024
+	smallOp      = undrainedBytes / largestBatch // the weight up to which an operation is only counted
+)
 
 // count counts an operation that has returned. Those of the load never wait for a Drain.
 func (b *undrained) count(op *Op) {
 	if bytes := op.Request.weight() + op.Result.weight(); bytes > smallOp {
 		b.add(bytes)
 	}
-	if b.ops.Add(1) == undrainedOps {
+	if b.ops.Add(1) == b.batch {
 		b.signal()
 	}
 }
