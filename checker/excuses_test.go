@@ -116,14 +116,15 @@ response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
 
 // The list of excuses in docs/reference/excuses.md is generated. WHITEWATER_UPDATE=1 rewrites it.
 func TestExcusesAreListed(t *testing.T) {
-	table := "| excuse | check | only for | verdict | reason |\n|---|---|---|---|---|\n"
+	const head = "\n\n| excuse | check | reason |\n|---|---|---|\n"
+	tables := map[bool]string{true: "## The check passes" + head, false: "## The check is unknown" + head}
 	for _, e := range excuse.All {
 		var checks []string
 		for group := range strings.SplitSeq(e.Symptoms, "; ") {
 			check, _, _ := strings.Cut(group, ": ")
 			checks = append(checks, check)
 		}
-		name, scope, outcome := "`"+e.Name+"`", "", "passes"
+		name, scope := "`"+e.Name+"`", ""
 		if e.Symptoms == "" {
 			checks = []string{"all checks of answers"}
 		}
@@ -131,12 +132,9 @@ func TestExcusesAreListed(t *testing.T) {
 			name += " (a guess)"
 		}
 		if e.Etcd {
-			scope = strings.TrimSpace("etcd " + strings.Join(e.Releases, ", "))
+			scope = strings.TrimSpace("; only etcd " + strings.Join(e.Releases, ", "))
 		}
-		if !e.Passes() {
-			outcome = "unknown"
-		}
-		table += fmt.Sprintf("| %s | %s | %s | %s | %s |\n", name, strings.Join(checks, ", "), scope, outcome, e.Reason)
+		tables[e.Passes()] += fmt.Sprintf("| %s | %s%s | %s |\n", name, strings.Join(checks, ", "), scope, e.Reason)
 	}
-	tier.UpToDate(t, "../docs/reference/excuses.md", "excuses", table)
+	tier.UpToDate(t, "../docs/reference/excuses.md", "excuses", tables[true]+"\n"+tables[false])
 }

@@ -21,7 +21,7 @@ func TestDocsFollowTheCatalogue(t *testing.T) {
 func catalogue() string {
 	var b strings.Builder
 	b.WriteString("| fault | default target | what the cluster must offer |\n|---|---|---|\n")
-	for _, f := range nemesis.All {
+	b.WriteString(faultRows("", func(f nemesis.Fault) string {
 		var levers []string
 		for _, l := range f.Levers {
 			levers = append(levers, string(l))
@@ -31,8 +31,8 @@ func catalogue() string {
 			nodes = fmt.Sprintf("; %d nodes", f.Least)
 		}
 		targets := byShape(f, func(shape string) string { return string(f.Target(shape)) })
-		fmt.Fprintf(&b, "| [`%s`](#%[1]s) | %s | %s%s |\n", f.Name, targets, strings.Join(levers, ", "), nodes)
-	}
+		return targets + " | " + strings.Join(levers, ", ") + nodes
+	}))
 	b.WriteString("\n")
 	for _, f := range nemesis.All {
 		doc := withShapesListed(f.Doc)
@@ -47,6 +47,23 @@ func catalogue() string {
 	return b.String()
 }
 
+// faultRows returns the rows of a table that begin with links to the faults' sections on a page. Faults with the same cells share a row.
+func faultRows(page string, cellsOf func(nemesis.Fault) string) (rows string) {
+	var order []string
+	links := map[string][]string{}
+	for _, f := range nemesis.All {
+		cells := cellsOf(f)
+		if links[cells] == nil {
+			order = append(order, cells)
+		}
+		links[cells] = append(links[cells], fmt.Sprintf("[`%s`](%s#%[1]s)", f.Name, page))
+	}
+	for _, cells := range order {
+		rows += fmt.Sprintf("| %s | %s |\n", strings.Join(links[cells], ", "), cells)
+	}
+	return rows
+}
+
 // listsAll reports whether the list in a description has all shapes, and begins with the default one.
 func listsAll(doc string, shapes []string) bool {
 	isMissing := func(shape string) bool { return !strings.Contains(doc, "\n- `"+shape+"`") }
@@ -56,10 +73,9 @@ func listsAll(doc string, shapes []string) bool {
 func effectTables() string {
 	var b strings.Builder
 	b.WriteString("| fault | effects | evidence that it took effect |\n|---|---|---|\n")
-	for _, f := range nemesis.All {
-		declared := byShape(f, func(shape string) string { return effects(f.Effects(shape)) })
-		fmt.Fprintf(&b, "| [`%s`](../reference/faults.md#%[1]s) | %s | %s |\n", f.Name, declared, f.Proof)
-	}
+	b.WriteString(faultRows("../reference/faults.md", func(f nemesis.Fault) string {
+		return byShape(f, func(shape string) string { return effects(f.Effects(shape)) }) + " | " + f.Proof
+	}))
 	b.WriteString("\n## Effects\n\n| effect | what happens to the targets | what it means for the checks |\n|---|---|---|\n")
 	for _, e := range history.Effects {
 		judged := strings.ReplaceAll(e.Judged, "](", "](../") // its links start from the directory docs

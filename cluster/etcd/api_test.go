@@ -310,6 +310,8 @@ func (w *wire) table(t *testing.T) string {
 		}
 		methods := found.(protoreflect.ServiceDescriptor).Methods()
 		fmt.Fprintf(&b, "\n## %s\n\n| request | sent by |\n|---|---|\n", service.Name())
+		var order []string
+		same := map[string][]string{} // rows that are sent by the same workloads, or aren't for the same reason, share a line
 		for i := range methods.Len() {
 			method := name(methods.Get(i))
 			rows := append([]string{method}, fieldsOf(method, method, methods.Get(i).Input())...)
@@ -317,8 +319,6 @@ func (w *wire) table(t *testing.T) string {
 				rows = rows[:1]
 			}
 			slices.Sort(rows[1:])
-			var order []string
-			same := map[string][]string{} // rows that are sent by the same workloads, or aren't for the same reason, share a line
 			for _, row := range slices.Compact(rows) {
 				why, listed := unsent[row]
 				used[row] = listed
@@ -336,9 +336,9 @@ func (w *wire) table(t *testing.T) string {
 				}
 				same[by] = append(same[by], "`"+strings.TrimPrefix(row, string(service.Name())+"/")+"`")
 			}
-			for _, by := range order {
-				fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(same[by], ", "), by)
-			}
+		}
+		for _, by := range order {
+			fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(same[by], ", "), by)
 		}
 	}
 	for row := range unsent {

@@ -121,7 +121,7 @@ func TestSearchesTable(t *testing.T) {
 	if err := WriteTable(&table, all); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"| 3.6.8 | 2 of 3 | 40 s |", "| 3.6.9: 6 of 7 runs without it |"} {
+	for _, want := range []string{"| 3.6.8 | 2 of 3 | 40 s |", "| 3.6.9: 6 of 7 |"} {
 		if !strings.Contains(table.String(), want) {
 			t.Errorf("no %q in\n%s", want, table.String())
 		}

@@ -13,7 +13,7 @@ import (
 // WriteTable writes a row for each specimen that was searched for. Searches without success count as longer than all others.
 func WriteTable(w io.Writer, all []Search) error {
 	out := bufio.NewWriter(w)
-	fmt.Fprintln(out, "| bug | scenario | tested on | found | time (median, if repeated) | control |")
+	fmt.Fprintln(out, "| bug | scenario | tested on | found | time (median, if repeated) | control runs without the bug |")
 	fmt.Fprintln(out, "|---|---|---|--:|--:|---|")
 	for _, b := range known.Reported() {
 		var times []float64
@@ -35,7 +35,7 @@ func WriteTable(w io.Writer, all []Search) error {
 		if len(times) == 0 {
 			continue
 		}
-		control := fmt.Sprintf("%s: %d of %d runs without it", b.Specimen.Good, clean, fixed)
+		control := fmt.Sprintf("%s: %d of %d", b.Specimen.Good, clean, fixed)
 		if b.Open() {
 			control = "–"
 		}
