@@ -58,7 +58,7 @@ func XML(text string) string {
 }
 
 var markdown = strings.NewReplacer("\\", "\\\\", "|", "\\|", "<", "&lt;", ">", "&gt;", "`", "\\`", "*", "\\*", "_", "\\_", "[", "\\[", "@", "@\u200b",
-	"#", "\\#")
+	"#", "\\#", "&", "&amp;", "~", "\\~", "$", "\\$")
 
 // Markdown escapes text on one line of a paragraph or table, without markup and mentions.
 func Markdown(text string) string { return markdown.Replace(line(text)) }

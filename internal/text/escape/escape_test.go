@@ -12,14 +12,15 @@ const nasty = "a\x1b[31m|`<b>\u202e\nc@d\x00"
 
 func TestMedia(t *testing.T) {
 	for medium, c := range map[string]struct{ got, want string }{
-		"terminal": {escape.Terminal(nasty), "a·[31m|`<b>· c@d·"},
-		"HTML":     {escape.HTML(`<img src=x onerror="a">`), "&lt;img src=x onerror=&#34;a&#34;&gt;"},
-		"XML":      {escape.XML(nasty), "a\uFFFD[31m|`&lt;b&gt;\u202e&#xA;c@d\uFFFD"},
-		"Markdown": {escape.Markdown(nasty), "a·\\[31m\\|\\`&lt;b&gt;· c@\u200bd·"},
-		"code":     {escape.Code(nasty), "`a·[31m\\|'<b>· c@d·`"},
-		"fenced":   {escape.Fenced("```\x07" + "\xff"), "'''·\uFFFD"},
-		"message":  {escape.Message("50%\x1b[0m\r\n::error::x"), "50%25·[0m· ::error::x"},
-		"property": {escape.Property("a,b: c"), "a%2Cb%3A c"},
+		"terminal":                          {escape.Terminal(nasty), "a·[31m|`<b>· c@d·"},
+		"HTML":                              {escape.HTML(`<img src=x onerror="a">`), "&lt;img src=x onerror=&#34;a&#34;&gt;"},
+		"XML":                               {escape.XML(nasty), "a\uFFFD[31m|`&lt;b&gt;\u202e&#xA;c@d\uFFFD"},
+		"entities, strikethrough, and math": {escape.Markdown("&lt; ~~a~~ $b$"), `&amp;lt; \~\~a\~\~ \$b\$`},
+		"Markdown":                          {escape.Markdown(nasty), "a·\\[31m\\|\\`&lt;b&gt;· c@\u200bd·"},
+		"code":                              {escape.Code(nasty), "`a·[31m\\|'<b>· c@d·`"},
+		"fenced":                            {escape.Fenced("```\x07" + "\xff"), "'''·\uFFFD"},
+		"message":                           {escape.Message("50%\x1b[0m\r\n::error::x"), "50%25·[0m· ::error::x"},
+		"property":                          {escape.Property("a,b: c"), "a%2Cb%3A c"},
 	} {
 		if c.got != c.want {
 			t.Errorf("%s: %q, want %q", medium, c.got, c.want)
