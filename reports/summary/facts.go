@@ -24,10 +24,17 @@ func (s *Summary) addFacts(opts Options) {
 	}
 	for i := range s.Counterexamples {
 		c := &s.Counterexamples[i]
-		if answer, missed := c.missedWrite(); missed != nil {
+		answer, missed := c.missedWrite()
+		if missed != nil && missed.value != "" {
 			c.Facts = (&valueFacts{s, trace, missed, answer}).sentences()
 		}
-		c.Facts = append(c.Facts, s.powerLossFacts(trace, c.Finding.At)...)
+		exposed := Span{To: c.Finding.At} // a power loss can't drop what wasn't written yet
+		if missed != nil {
+			exposed.From = missed.Call
+		} else if len(c.Ops) > 0 {
+			exposed.From = c.Ops[0].Call
+		}
+		c.Facts = append(c.Facts, s.powerLossFacts(trace, exposed)...)
 	}
 }
 
@@ -55,7 +62,7 @@ func (s *Summary) FactsAbout(seen *symptom.Symptom) []string {
 // write is an acknowledged operation with a value that it has written.
 type write struct {
 	*history.Op
-	value string // as valuetrace.Name has it
+	value string // as valuetrace.Name has it; "" = it can't be traced
 }
 
 // missedWrite returns the accused operation, and the last write of its key that it should have seen, or nil.
@@ -77,7 +84,7 @@ func (c *Counterexample) missedWrite() (answer *history.Op, missed *write) {
 			}
 		}
 	}
-	if missed == nil || missed.value == "" || saw(answer, missed.value) {
+	if missed == nil || missed.value != "" && saw(answer, missed.value) {
 		return nil, nil
 	}
 	return answer, missed
@@ -173,11 +180,11 @@ func (f *valueFacts) atAnswer() []string {
 	return []string{fmt.Sprintf("%s, which had received that value at %s.", subject, f.When(slices.Min(times)))}
 }
 
-// powerLossFacts names the files that each member's last power loss before some time has cut.
-func (s *Summary) powerLossFacts(trace *valuetrace.Trace, before time.Duration) (all []string) {
+// powerLossFacts names the files that each member's last power loss in a span has cut.
+func (s *Summary) powerLossFacts(trace *valuetrace.Trace, span Span) (all []string) {
 	for _, node := range s.Meta.Nodes {
 		for _, loss := range slices.Backward(trace.PowerLosses) {
-			if loss.Node == node && loss.At <= before {
+			if loss.Node == node && span.From <= loss.At && loss.At <= span.To {
 				all = append(all, fmt.Sprintf("At %s, a power loss dropped unsynced changes of %s on %s.", s.When(loss.At), loss.Files, node))
 				break
 			}

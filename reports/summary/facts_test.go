@@ -39,7 +39,11 @@ func TestFactsAboutAMissedValue(t *testing.T) {
 		return &valuetrace.Trace{Messages: messages, Files: files, Values: map[string]sightings{"59f3.1.2": seen}}
 	}
 	cut, full := traceOf(readable, readable, sightings{"n3": {Written: early, Synced: late}}), traceOf(readable, readable, sightings{})
-	cut.PowerLosses = []valuetrace.PowerLoss{{At: 3500 * time.Millisecond, Node: "n3", Files: "vote.json"}, {At: time.Minute, Node: "n2", Files: "log"}}
+	cut.PowerLosses = []valuetrace.PowerLoss{
+		{At: 500 * time.Millisecond, Node: "n1", Files: "log"}, // before the write
+		{At: 3500 * time.Millisecond, Node: "n3", Files: "vote.json"},
+		{At: time.Minute, Node: "n2", Files: "log"}, // after the read
+	}
 	full.Until = late
 	for _, c := range []struct {
 		trace *valuetrace.Trace
