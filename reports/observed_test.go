@@ -194,6 +194,13 @@ func TestResultsSayWhatFaultsDid(t *testing.T) {
 			figures: map[string]string{"errors": "0 %", "errors{n1}": "100 %"},
 			want:    map[string][]string{"brief": {"member rate failed attempts", "no connection, then retried 40 none n1"}},
 		},
+		"it isn't always known which member got a request": {
+			refused: [2]time.Duration{sec, 2 * sec},
+			change: func(h *history.History) {
+				h.Ops[110].Result.By, h.Ops[111].Result.By = "n1 or n3", "n2 or n3"
+			},
+			want: map[string][]string{"brief": {"100 none n3, perhaps n1 n2 1.00 s"}},
+		},
 		"operations are never sent": {
 			change: func(h *history.History) { h.Meta.Unsent = []int64{9: 111} },
 			want:   map[string][]string{"brief": {"unsent 10.0 %"}, "markdown": {"unsent 10.0 %"}}, absent: []string{"no answer"},

@@ -3,10 +3,10 @@ package result
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
-	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -34,14 +34,33 @@ func (b *builder) errors() table.Table {
 		} else if e.Unknown < e.Count {
 			effect = claims.Thousands(e.Unknown) + " unknown"
 		}
-		members := summary.Clip(spelling.Join(e.Nodes, " "), 40)
-		if len(e.Nodes) > 1 && len(e.Nodes) == len(b.Meta.Nodes) {
-			members = "all"
-		}
-		t.Add(e.Class, claims.Thousands(e.Count), effect, members, b.second(e.From), b.second(e.Until))
+		t.Add(e.Class, claims.Thousands(e.Count), effect, b.membersOf(e), b.second(e.From), b.second(e.Until))
 		t.Rows[len(t.Rows)-1][0].Weight = float64(e.Count)
 	}
 	return t.WithoutEmptyColumns()
+}
+
+// membersOf names each member once. If it isn't known where a client program sent an operation, the history has a name such as "n1 or n2".
+func (b *builder) membersOf(e summary.ErrorLine) string {
+	var certain, possible []string
+	for _, node := range e.Nodes {
+		if names := strings.Split(string(node), " or "); len(names) == 1 {
+			certain = append(certain, names[0])
+		} else {
+			possible = distinct.Append(possible, names...)
+		}
+	}
+	possible = slices.DeleteFunc(possible, func(name string) bool { return slices.Contains(certain, name) })
+	text := strings.Join(certain, " ")
+	switch {
+	case len(certain) == 0:
+		text = strings.Join(possible, " or ")
+	case len(possible) > 0:
+		text += ", perhaps " + strings.Join(possible, " ")
+	case len(certain) > 1 && len(certain) == len(b.Meta.Nodes):
+		text = "all"
+	}
+	return summary.Clip(text, 40)
 }
 
 // sum returns one line for several classes of errors.
