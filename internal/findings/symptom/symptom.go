@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/findings/known"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 )
 
 // Symptom is the first thing that went wrong in a run for one cause, with what followed from it.
@@ -30,6 +31,8 @@ type Symptom struct {
 	Needs []string `json:"needs,omitempty"`
 	// Had says the same in plain words, and more exactly: these are the Circumstances of its run.
 	Had []string `json:"had,omitempty"`
+	// OwnMaintenance says that the store has requests of its own, such as one for a snapshot, in place of etcd's defragmentation.
+	OwnMaintenance bool `json:"own_maintenance,omitempty"`
 	// Shrunk says that a search has left out what the symptom doesn't need. Elusive says that no other seed showed it, so that the search
 	// may have failed to.
 	Shrunk  bool `json:"shrunk"`
@@ -214,6 +217,7 @@ func describe(h *history.History, results []verdict.Result, group []Sighting) Sy
 	s := Symptom{
 		Identity: identityOf(named), Check: lead.Check, First: lead.Why, Rule: lead.anomaly.Rule, Log: lead.Log,
 		Needs: needs(h, first), Had: circumstances(h, first, named), Sightings: group, Lead: lead,
+		OwnMaintenance: h.Meta.HasTrait(traits.Described) && !h.Meta.IsEtcd() && !h.Meta.ImitatesEtcd(),
 	}
 	for _, other := range group {
 		if title := other.anomaly.Title; title != named.anomaly.Title && !slices.Contains(s.Consequences, title) {

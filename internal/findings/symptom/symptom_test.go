@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -211,6 +212,18 @@ func TestTitlesHaveNoNamesOfOurs(t *testing.T) {
 			if weight == 0 && requestWords[operation] == "" {
 				t.Errorf("requestWords lacks plain words for the optional operation %s", operation)
 			}
+		}
+	}
+}
+
+// Only etcd's API has a defragmentation. Accepted findings still match by that word.
+func TestMaintenanceOfAnotherStore(t *testing.T) {
+	for trait, want := range map[string]string{traits.EtcdServer: "[kill in a defragmentation]", traits.Described: "[kill in a maintenance request]"} {
+		h := run("kill-defrag")
+		h.Meta.Traits = []string{trait}
+		s := Of(h, []verdict.Result{found("linearizable", "stale", 2)})[0]
+		if !strings.HasSuffix(s.Title, want) || !s.Met(defragmentation) {
+			t.Errorf("%s: %q had %q, want %q", trait, s.Title, s.Had, want)
 		}
 	}
 }

@@ -85,10 +85,21 @@ const mostRequests = 2
 // Brief returns the circumstances for a reader.
 func (s *Symptom) Brief() []string {
 	words := slices.DeleteFunc(slices.Clone(s.Had), func(word string) bool { return slices.Contains(cutsAndSnapshots, word) || isRequest(word) })
+	for i, word := range words {
+		words[i] = s.InStoreTerms(word)
+	}
 	if len(s.UnusualRequests()) > mostRequests {
 		return append(words, "unusual requests")
 	}
 	return append(words, s.UnusualRequests()...)
+}
+
+// InStoreTerms rewords a circumstance, or a phrase about one, for readers whose store has no defragmentation.
+func (s *Symptom) InStoreTerms(text string) string {
+	if !s.OwnMaintenance {
+		return text
+	}
+	return strings.Replace(text, defragmentation, "maintenance request", 1)
 }
 
 // circumstances returns those that may have caused a symptom, given its first finding and the one that names it. The first one alone can

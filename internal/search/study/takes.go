@@ -92,7 +92,7 @@ func faultsOf(sum *reports.Summary, seen *symptom.Symptom) (all []string) {
 	for _, f := range append(faults, sum.Storm...) {
 		words := append(symptom.WordsFor(&f), "the fault "+f.Name)
 		entry, _ := nemesis.Find(f.Name)
-		phrase := cmp.Or(entry.Phrases[f.Shape], entry.Phrases[""], phrases[f.Name], phrases[words[0]], words[0])
+		phrase := seen.InStoreTerms(cmp.Or(entry.Phrases[f.Shape], entry.Phrases[""], phrases[f.Name], phrases[words[0]], words[0]))
 		if everyone := len(f.Nodes) > 1 && len(f.Nodes) == len(sum.Meta.Nodes); everyone && f.Does(history.Kills) && f.Shape != "each-call" {
 			phrase += " on all members"
 		}
