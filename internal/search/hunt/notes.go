@@ -66,9 +66,23 @@ type topic struct {
 type item struct {
 	name, text string
 	count      int
+	noun       string // of what it counts; "" = the topic's
 }
 
-func (t *topic) add(name, text string) { t.items = append(t.items, item{name, text, 1}) }
+func (t *topic) add(name, text string) {
+	t.items = append(t.items, item{name: name, text: text, count: 1})
+}
+
+// troubleNouns name the outcomes of a comparison that aren't known to be bugs, so that they aren't counted as problems.
+var troubleNouns = map[blame.Kind]string{blame.Excuse: "excuse", blame.Doubt: "inconclusive outcome"}
+
+// addOutcome adds a finding or a trouble.
+func (t *topic) addOutcome(f *Finding) {
+	t.add(f.Title, f.seenAs(f.Title))
+	if f.Trouble != nil {
+		t.items[len(t.items)-1].noun = troubleNouns[f.Trouble.Kind]
+	}
+}
 
 func (t topic) rows() (rows [][]string) {
 	for _, item := range t.items {
@@ -77,14 +91,20 @@ func (t topic) rows() (rows [][]string) {
 	return rows
 }
 
-// line returns the topic's count, and as many of its names as fit on one line.
+// line returns the topic's counts, and as many of its names as fit on one line.
 func (t topic) line(width int) []string {
 	const labelColumns, narrowest = len("worth a look  "), 80
-	total, names := 0, []string(nil)
+	var nouns, names, counts []string
+	totals := map[string]int{}
 	for _, item := range t.items {
-		total, names = total+item.count, distinct.Append(names, item.name)
+		noun := cmp.Or(item.noun, t.noun)
+		totals[noun] += item.count
+		nouns, names = distinct.Append(nouns, noun), distinct.Append(names, item.name)
 	}
-	text := verdict.Count(total, t.noun) + ": " + strings.Join(names, ", ")
+	for _, noun := range nouns {
+		counts = append(counts, verdict.Count(totals[noun], noun))
+	}
+	text := strings.Join(counts, ", ") + ": " + strings.Join(names, ", ")
 	return []string{t.label, summary.Clip(text, max(width, narrowest)-labelColumns)}
 }
 
@@ -93,14 +113,14 @@ func (s *State) otherOutcomes() []topic {
 	leads := topic{label: "undecided", noun: "lead"}
 	old, rare := topic{label: "old", noun: "problem"}, topic{label: "rare", noun: "problem"}
 	for _, f := range s.outcomes() {
-		switch b, seen := f.Blame, f.seenAs(f.Title); {
+		switch b := f.Blame; {
 		case b == nil, s.violates(f), f.Accepted != nil && f.dismissed():
 		case !b.Passes():
-			leads.add(f.Title, seen)
+			leads.add(f.Title, f.seenAs(f.Title))
 		case b.Verdict == blame.Old:
-			old.add(f.Title, seen)
+			old.addOutcome(f)
 		default:
-			rare.add(f.Title, seen)
+			rare.addOutcome(f)
 		}
 	}
 	return []topic{leads, s.suspicious(), old, rare, s.acceptances(), s.withoutVerdict()}

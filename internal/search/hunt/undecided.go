@@ -150,7 +150,7 @@ func (s *State) withoutVerdict() topic {
 			text += ", such as " + u.Run
 		}
 		check, _, _ := strings.Cut(name, "/")
-		t.items = append(t.items, item{name, text + ": " + strings.TrimPrefix(u.Reason, check+": "), u.Runs})
+		t.items = append(t.items, item{name: name, text: text + ": " + strings.TrimPrefix(u.Reason, check+": "), count: u.Runs})
 	}
 	slices.SortStableFunc(t.items, func(a, b item) int { return b.count - a.count })
 	return t
