@@ -42,7 +42,7 @@ func Tables(t figures.Table, runs []*summary.Summary) []table.Table {
 			phases = []string{latency.Quiet, latency.Faulty, latency.Recovery}
 		}
 	}
-	whole := t.ByMetric(t.Metrics())
+	whole := t.Overview(t.Metrics())
 	whole.Title = "Figures"
 	all := []table.Table{whole, operations(t, ops, phases, ofWorkloads), stack(t, runs, faults), stack(t, runs, members), stack(t, runs, errors)}
 	all = slices.DeleteFunc(all, func(one table.Table) bool { return len(one.Rows) == 0 })

@@ -39,17 +39,17 @@ func cell(nodes string, run Run) Cell {
 	return Cell{Scenario: "calm", Settings: map[string]string{"nodes": nodes, "rate": "5"}, Run: run}
 }
 
-// Interleaved seeds are grouped, and only the axes that vary get a row.
-func TestByMetric(t *testing.T) {
+// Interleaved seeds are grouped, and only the axes that vary get a column.
+func TestOverview(t *testing.T) {
 	table := New(nil, []Cell{cell("3", counts{"x": 10}), cell("5", counts{"x": 7, "y": 1}), cell("3", counts{"x": 20}), cell("7", nil)})
 	const want = `
-nodes       3    3    3  5
-       median  min  max
-x          15   10   20  7
-y           –    –    –  1
-z           –    –    –  –
+nodes           x  y  z
+3      median  15  –  –
+       min     10  –  –
+       max     20  –  –
+5               7  1  –
 `
-	if got := table.ByMetric([]string{"x", "y", "z"}).Text(80); got != want || !slices.Equal(table.FixedAxes, []string{"rate"}) || table.Fixed != "rate=5" {
+	if got := table.Overview([]string{"x", "y", "z"}).Text(80); got != want || !slices.Equal(table.FixedAxes, []string{"rate"}) || table.Fixed != "rate=5" {
 		t.Error(table.Fixed, got)
 	}
 }

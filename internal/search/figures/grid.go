@@ -27,19 +27,27 @@ func (t Table) Rows(metrics []string, ranges bool) (rows [][]string) {
 	return rows
 }
 
-// ByMetric returns a table with a row for each metric, even if no run has measured it. The labels of the groups are above their columns.
-func (t Table) ByMetric(metrics []string) (transposed table.Table) {
-	columns := t.Rows(metrics, true)
-	for i, name := range slices.Concat(t.Axes, []string{""}, metrics) {
-		row := []string{name}
-		for _, column := range columns {
-			row = append(row, column[i])
+// Overview returns a table of some metrics, even of those that no run has measured. Like all tables of a matrix, it has a column for each
+// axis. Without any axis, each metric gets a row instead.
+func (t Table) Overview(metrics []string) (overview table.Table) {
+	rows := t.Rows(metrics, true)
+	if len(t.Axes) > 0 {
+		overview.Columns = slices.Concat(table.Keys(t.Axes...), table.Keys(""), table.Numbers(metrics...))
+		for _, row := range rows {
+			overview.Add(row...)
 		}
-		if i == 0 {
-			transposed.Columns = append(table.Keys(name), table.Numbers(row[1:]...)...)
-		} else if slices.Max(row) != "" { // single runs need no row for the statistic
-			transposed.Add(row...)
-		}
+		return overview.WithoutEmptyColumns() // single runs have no statistic
 	}
-	return transposed
+	overview.Columns = table.Keys("")
+	for _, row := range rows {
+		overview.Columns = append(overview.Columns, table.Numbers(row[0])...)
+	}
+	for i, name := range metrics {
+		texts := []string{name}
+		for _, row := range rows {
+			texts = append(texts, row[1+i])
+		}
+		overview.Add(texts...)
+	}
+	return overview
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -73,7 +74,15 @@ func hasFigures(run *summary.Summary) bool {
 	return run != nil && run.Measured() && !run.Meta.Programmed() && slices.Contains(verdicts, run.Exit)
 }
 
+// text has the caveats first, because they say how to read the tables.
 func (m *measurements) text(width int) (text string) {
+	var warnings [][]string
+	for _, caveat := range m.caveats {
+		warnings = append(warnings, []string{"warning", escape.Terminal(caveat)})
+	}
+	if warnings != nil {
+		text = "\n" + layout.Fields(warnings, "", width)
+	}
 	for _, t := range m.tables {
 		text += t.Text(width)
 	}
@@ -82,11 +91,11 @@ func (m *measurements) text(width int) (text string) {
 
 // markdown leaves at least half of a step summary to the list of runs.
 func (m *measurements) markdown() (text string) {
-	for _, t := range m.tables {
-		text += t.Markdown(ci.MarkdownBytes/3 - len(text))
-	}
 	for _, caveat := range m.caveats {
 		text += "Warning: " + escape.Markdown(summary.Clip(caveat, 600)) + "\n\n"
+	}
+	for _, t := range m.tables {
+		text += t.Markdown(ci.MarkdownBytes/3 - len(text))
 	}
 	return text
 }

@@ -200,7 +200,7 @@ func (s *Series) text() string {
 		}
 	}
 	add("fixed", s.measure().groups.Fixed)
-	add("warning", append([]string{s.warning()}, s.measure().caveats...)...)
+	add("warning", s.warning())
 	add("untested", s.untested()...)
 	if s.Page != nil && s.Page.Path != "" {
 		add("index", s.Page.Path)
