@@ -107,6 +107,7 @@ import "embed"
 //go:embed internal/program/rpc/*[^t].go
 //go:embed internal/records/lastwords/*[^t].go
 //go:embed internal/records/moments/*[^t].go
+//go:embed internal/records/optext/optext.go
 //go:embed internal/records/problems/*[^t].go
 //go:embed internal/records/traffic/*[^t].go
 //go:embed internal/reporting/bounds/*[^t].go

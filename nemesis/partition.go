@@ -10,6 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // The shapes of a partition.
@@ -232,12 +233,12 @@ func stuck(network cluster.Network, links []link) (string, bool) {
 		}
 	}
 	if holding == 0 && dropped > 0 {
-		return fmt.Sprintf("%d links cut; datagrams dropped: %d", len(links), dropped), true
+		return fmt.Sprintf("%s cut; datagrams dropped: %d", spelling.Count(len(links), "link"), dropped), true
 	}
 	if holding == 0 {
-		return fmt.Sprintf("%d links cut, no bytes buffered", len(links)), false
+		return fmt.Sprintf("%s cut, no bytes buffered", spelling.Count(len(links), "link")), false
 	}
-	evidence := fmt.Sprintf("%d links cut, bytes buffered in %d of them; %s to %s holds %d", len(links), holding, fullest.from, fullest.to, most)
+	evidence := fmt.Sprintf("%s cut, bytes buffered in %d of them; %s to %s holds %d", spelling.Count(len(links), "link"), holding, fullest.from, fullest.to, most)
 	if dropped > 0 {
 		evidence += fmt.Sprintf("; datagrams dropped: %d", dropped)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/reporting/html"
 	"github.com/whitewater-kv/whitewater/internal/reporting/plots"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
@@ -28,7 +29,13 @@ func renderCounterexamples(s *Summary) (out []Output, err error) {
 			out = append(out, Output{c.Folder + "/ops.jsonl", lines}, Output{c.Folder + "/timeline.svg", []byte(plots.Timeline(s, c))})
 		}
 		for _, name := range slices.Sorted(maps.Keys(c.Files)) {
-			out = append(out, Output{c.Folder + "/" + path.Base(name), c.Files[name]})
+			data := c.Files[name]
+			if name == verdict.PorcupinePage {
+				if data, err = html.Porcupine(data, s, c); err != nil {
+					return nil, err
+				}
+			}
+			out = append(out, Output{c.Folder + "/" + path.Base(name), data})
 		}
 	}
 	return out, nil
@@ -69,8 +76,15 @@ func explain(s *Summary, c summary.Counterexample) string {
 }
 
 func renderOpinion(s *Summary) ([]Output, error) {
-	if o := summary.Opinion(s); o != nil && o.Picture != nil {
+	o := summary.Opinion(s)
+	switch {
+	case o == nil || o.Picture == nil:
+		return nil, nil
+	case o.Wrong == "":
 		return []Output{{verdict.PorcupinePage, o.Picture}}, nil
 	}
-	return nil, nil
+	var refuted summary.Counterexample
+	refuted.Title, refuted.Why = "Porcupine", summary.SayOpinion(o)
+	page, err := html.Porcupine(o.Picture, s, refuted)
+	return []Output{{verdict.PorcupinePage, page}}, err
 }

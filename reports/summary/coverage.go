@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -139,7 +140,7 @@ func (s *Summary) accountForFaults(h *history.History) {
 	s.coverage = append(s.coverage, kinds...)
 	if planned := h.Meta.Planned; planned > 0 {
 		s.cover(history.Coverage{Name: "planned-faults", Needed: planned, Got: len(s.Faults),
-			Gap: fmt.Sprintf("%d of %d planned faults never ran", planned-len(s.Faults), planned)})
+			Gap: fmt.Sprintf("%d of %s never ran", planned-len(s.Faults), spelling.Count(planned, "planned fault"))})
 	}
 	isUnaimed := func(f history.Fault) bool { return f.Unaimed }
 	if slices.ContainsFunc(h.Faults, isUnaimed) && !s.isBlockedBy(CoversTargets) {

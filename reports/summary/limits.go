@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -49,9 +50,9 @@ func (s *Summary) overworked() string {
 	case f.ProgramCPUPeak > coreLimit:
 		return ourLimit + "a process of the client program used a whole core; start more of them with --conns, or use a faster program"
 	case f.programsBusy():
-		return ourLimit + fmt.Sprintf("the client programs used %.1f of %d cores; use a faster program, or a larger machine", f.ProgramCPU, f.Cores)
+		return ourLimit + fmt.Sprintf("the client programs used %.1f of %s; use a faster program, or a larger machine", f.ProgramCPU, spelling.Count(f.Cores, "core"))
 	case f.Cores > 0 && f.GeneratorCPU > shareLimit*float64(f.Cores):
-		return ourLimit + fmt.Sprintf("it used %.1f of %d cores; use a larger machine, or (with etcd) --generators on other --hosts", f.GeneratorCPU, f.Cores)
+		return ourLimit + fmt.Sprintf("it used %.1f of %s; use a larger machine, or (with etcd) --generators on other --hosts", f.GeneratorCPU, spelling.Count(f.Cores, "core"))
 	case late > behindLimit && !s.Meta.Simulated:
 		return ourLimit + fmt.Sprintf("it sent requests %s late (p99); stop other programs, or use a larger machine", claims.ShowDuration(late))
 	}

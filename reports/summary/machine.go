@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -123,7 +124,7 @@ func (s *Summary) machineTrust() []Trust {
 	f, d := s.Fidelity, s.delayOfLoad()
 	all := []Trust{{Name: "CPU steal", Value: fmt.Sprintf("%.1f %%", 100*f.Steal), OK: true, Doc: "time that the hypervisor gave to other machines"}}
 	if f.AllCPU > 0 {
-		all = append(all, Trust{Name: "other programs", Value: fmt.Sprintf("%.2f of %d cores", f.OtherCPU, f.Cores), OK: true,
+		all = append(all, Trust{Name: "other programs", Value: fmt.Sprintf("%.2f of %s", f.OtherCPU, spelling.Count(f.Cores, "core")), OK: true,
 			Doc: "CPU time that other programs used during the load"})
 	}
 	if f.Delays != nil || s.delays != nil {

@@ -46,7 +46,14 @@ type Commands struct {
 
 // Next is the step that helps most after this result; nil after a pass.
 func (s *Summary) Next() *Step {
-	for _, step := range s.steps() {
+	return firstPossible(s.steps(Step{s.Reproduce.Commands.check("--html report.html"), "writes a report with the details of every check"}))
+}
+
+// NextAfterReport is Next for somebody who is already reading the HTML report. It is nil if no other step helps.
+func (s *Summary) NextAfterReport() *Step { return firstPossible(s.steps(Step{})) }
+
+func firstPossible(steps []Step) *Step {
+	for _, step := range steps {
 		if step.Command != "" {
 			return &step
 		}
@@ -54,15 +61,17 @@ func (s *Summary) Next() *Step {
 	return nil
 }
 
-// steps are those that would help, the best first, whether they are possible or not.
-func (s *Summary) steps() []Step {
+// steps are those that would help, the best first, whether they are possible or not. Writing a report is the last resort.
+func (s *Summary) steps(report Step) []Step {
 	c := s.Reproduce.Commands
-	report := Step{c.check("--html report.html"), "writes a report with the details of every check"}
 	switch s.Exit {
 	case ExitPass:
 		return nil
 	case ExitViolation:
 		again := Step{c.UntilFail, "tries to reproduce the violation; timing differs between runs"}
+		if c.OtherSeed != "" {
+			again = Step{c.Replay, "reproduces the violation; with the same build, a simulation always has the same result"}
+		}
 		if repair := s.repair(); repair.Command != "" {
 			return []Step{repair}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/optext"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -85,7 +86,7 @@ func Clip(text string, most int) string {
 
 // Line is an operation in a line of text: which, when, since the load's start, who, where, what.
 func (s *Summary) Line(op history.Op) string {
-	asked, told := Say(op)
+	asked, told := optext.Say(op)
 	return s.line(op, asked, told)
 }
 

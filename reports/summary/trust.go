@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -62,12 +63,12 @@ func (s *Summary) trust() []Trust {
 	}
 	if f.Cores > 0 {
 		share := f.GeneratorCPU / float64(f.Cores)
-		out = append(out, Trust{Name: generatorCPU, Value: fmt.Sprintf("%.2f of %d cores", f.GeneratorCPU, f.Cores),
+		out = append(out, Trust{Name: generatorCPU, Value: fmt.Sprintf("%.2f of %s", f.GeneratorCPU, spelling.Count(f.Cores, "core")),
 			Limit: "≤ 50 %", OK: share <= shareLimit, Gates: true,
 			Doc: "above this, the load generator itself slows the measurement"})
 	}
 	if f.ProgramCPU > 0 {
-		out = append(out, Trust{Name: programCPU, Value: fmt.Sprintf("%.2f of %d cores", f.ProgramCPU, f.Cores),
+		out = append(out, Trust{Name: programCPU, Value: fmt.Sprintf("%.2f of %s", f.ProgramCPU, spelling.Count(f.Cores, "core")),
 			Limit: "≤ 50 %", OK: !f.programsBusy() && f.ProgramCPUPeak <= coreLimit, Gates: true,
 			Doc: "above this, or if one process uses a whole core, the programs slow the measurement"})
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/certificate"
@@ -172,7 +171,7 @@ const pictureTime = 2 * time.Second
 func picture(ctx context.Context, h *history.History, p *component.Part) map[string][]byte {
 	ctx, cancel := context.WithTimeout(ctx, pictureTime)
 	defer cancel()
-	page := component.Picture(ctx, p, func(id int) string { return "client " + strings.TrimPrefix(h.Ops[id].String(), "p") })
+	page := component.Picture(ctx, h, p)
 	if page == nil {
 		return nil
 	}

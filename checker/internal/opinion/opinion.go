@@ -91,7 +91,7 @@ func (r *Registers) decideJoined(ctx context.Context, s *history.Stream, decided
 			decided[key] = true
 		}
 		if got == component.Illegal || o.Picture == nil && len(part.Ops) <= picturedSteps {
-			o.Picture = component.Picture(ctx, part, func(id int) string { return verdict.ClipText(h.Ops[id].String(), 200) })
+			o.Picture = component.Picture(ctx, h, part)
 		}
 		if got == component.Illegal {
 			o.Wrong = part.Keys[0]

@@ -12,12 +12,12 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/records/optext"
 	"github.com/whitewater-kv/whitewater/internal/records/traffic"
 	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // storyLogBytes is how much of a member's log is read for a story.
@@ -62,7 +62,7 @@ func (r *Recorded) sources() story.Sources {
 		if op.Stage == history.Probe {
 			s.Probes = append(s.Probes, *op)
 		} else if listed && op.Stage == history.Load && len(s.Requests) < storyRequests {
-			asked, told := summary.Say(*op)
+			asked, told := optext.Say(*op)
 			s.Requests = append(s.Requests, story.Op{Op: *op, Asked: asked, Told: told})
 		}
 	}

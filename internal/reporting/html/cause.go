@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
+	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 )
 
@@ -145,7 +146,7 @@ func newLikelihoodPlot(title string, points []cause.Point, decided *cause.Span) 
 		low, up := wilson(p.Shown, p.Runs)
 		plot.Points = append(plot.Points, likelihood{
 			X: percent(share(p.At)), Y: y(float64(p.Shown) / float64(p.Runs)), NextX: percent(share(next.At)), NextY: y(float64(next.Shown) / float64(next.Runs)),
-			Low: y(low), Up: y(up), Title: fmt.Sprintf("%s: %d of %d runs", story.When(p.At), p.Shown, p.Runs),
+			Low: y(low), Up: y(up), Title: fmt.Sprintf("%s: %d of %s", story.When(p.At), p.Shown, result.Plural(p.Runs, "run")),
 		})
 	}
 	if decided != nil {

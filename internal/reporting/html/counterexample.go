@@ -1,6 +1,7 @@
 package html
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"html"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/html/chinese"
 	"github.com/whitewater-kv/whitewater/internal/reporting/plots"
@@ -79,6 +81,12 @@ type exampleOp struct {
 // link is a file of the run's folder.
 type link struct{ Name, To string }
 
+// fileTitles say what the files of a counterexample are.
+var fileTitles = map[string]string{
+	verdict.PorcupinePage: "Porcupine's visualization of this violation", "explain.md": "Explanation (Markdown)",
+	"ops.jsonl": "Operations (JSON Lines)", "timeline.svg": "Timeline (SVG)", "cycle.svg": "Dependency cycle (SVG)",
+}
+
 // linkTo returns the address of a run's file for a page that sees the run's folder there, or "" if there is no folder.
 func linkTo(folder, name string) string {
 	if folder == "" {
@@ -100,9 +108,12 @@ func newCounterexample(s *summary.Summary, c summary.Counterexample, folder stri
 		}
 	}
 	slices.Sort(files)
+	if at := slices.Index(files, verdict.PorcupinePage); at > 0 { // readers look for it first
+		files = slices.Insert(slices.Delete(files, at, at+1), 0, verdict.PorcupinePage)
+	}
 	for _, name := range files {
 		if folder != "" { // without a folder there are no such files
-			out.Links = append(out.Links, link{name, linkTo(folder, c.Folder+"/"+name)})
+			out.Links = append(out.Links, link{cmp.Or(fileTitles[name], name), linkTo(folder, c.Folder+"/"+name)})
 		}
 	}
 	from, to := plots.Window(c.Ops)

@@ -2,6 +2,7 @@ package html
 
 import (
 	"io"
+	"path/filepath"
 	"strconv"
 	"time"
 
@@ -38,9 +39,11 @@ type Finding struct {
 	Shrunk            bool
 	SeedsShown, Seeds int // of its scenario's other seeds
 
-	Command          string
-	Scenario, Report string // paths; "" = there is no such file
-	Issue            string // a bug report in Markdown
+	Scenario, GoTest, Report string // paths; "" = there is no such file
+	Regression               string // what Scenario can confirm as a regression test; "" = it isn't one
+	TestCommand              string // runs Scenario
+	Command                  string // repeats the run of Report
+	Issue                    string // a bug report in Markdown
 }
 
 // Accepted is a finding that its users know of. All its texts are theirs.
@@ -74,9 +77,10 @@ type findingsPage struct {
 
 type findingRow struct {
 	Finding
-	Number int
-	Result string // its sign and color
-	Cause  *causeView
+	Number       int
+	Result       string // its sign and color
+	Cause        *causeView
+	ScenarioName string
 }
 
 // WriteFindings writes the page of findings that is kept in a folder: from there it leads to their files.
@@ -90,8 +94,8 @@ func WriteFindings(w io.Writer, all Findings, folder string) error {
 	}
 	counts := map[string]int{}
 	for i, f := range all.Findings {
-		row := findingRow{Finding: f, Number: i + 1, Result: "fail", Cause: newCauseView(f.Cause)}
-		row.Scenario, row.Report = address(folder, f.Scenario), address(folder, f.Report)
+		row := findingRow{Finding: f, Number: i + 1, Result: "fail", Cause: newCauseView(f.Cause), ScenarioName: filepath.Base(f.Scenario)}
+		row.Scenario, row.GoTest, row.Report = address(folder, f.Scenario), address(folder, f.GoTest), address(folder, f.Report)
 		switch {
 		case f.Status == "gone":
 			row.Result = "pass"

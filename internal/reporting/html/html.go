@@ -12,7 +12,9 @@ import (
 	"io"
 	"path"
 	"strings"
+	"sync"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -76,7 +78,7 @@ func write(w io.Writer, name, library string, page any, data []byte, more ...str
 	// Nothing may be loaded, and nothing may run or style the page but what is in it from the start: a recorded value
 	// that found its way into the markup would still be dead.
 	policy := fmt.Sprintf("default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; style-src %s; script-src %s %s", hash(style), hash(library), hash(script))
-	t, err := template.New(name).Funcs(Texts).Funcs(template.FuncMap{"t": word, "cell": cell, "mark": mark, "percent": barPercent, "when": story.When}).ParseFS(assets, "assets/*.gohtml")
+	t, err := templates()
 	if err != nil {
 		return fmt.Errorf("parse page: %w", err)
 	}
@@ -91,6 +93,14 @@ func write(w io.Writer, name, library string, page any, data []byte, more ...str
 	_, err = w.Write(out.Bytes())
 	return err
 }
+
+// templates returns those of all pages.
+var templates = sync.OnceValues(func() (*template.Template, error) {
+	return template.New("").Funcs(Texts).Funcs(template.FuncMap{
+		"t": word, "cell": cell, "mark": mark, "percent": barPercent, "when": story.When, "plural": result.Plural,
+		"column": column, "head": head, "term": term, "setting": setting, "figure": figure,
+	}).ParseFS(assets, "assets/*.gohtml")
+})
 
 func parts(names ...string) (string, error) {
 	var all strings.Builder

@@ -59,13 +59,18 @@ type matrixRow struct {
 	Values                                                                                []string // in the order of the axes
 }
 
+// Counts are the row's numeric cells, with the names of their columns.
+func (r *matrixRow) Counts() []fact {
+	return []fact{{"seed", r.Seed}, {"operations", r.Ops}, {"fault count", r.Faults}, {"took", r.Took}}
+}
+
 // failingShown limits the cells that are described in detail; the table has all of them.
 const failingShown = 50
 
 // WriteMatrix writes the page of a matrix that is kept in a folder: from there it leads to the reports of the runs.
 func WriteMatrix(w io.Writer, m Matrix, folder string) error {
 	measured := m.measured()
-	m.Axes, m.Cells = axes(m), slices.Clone(m.Cells)
+	m.Axes, m.Cells, m.Tables = axes(m), slices.Clone(m.Cells), inParts(m.Tables)
 	slices.SortStableFunc(m.Cells, worstFirst)
 	page := matrix{Matrix: m, Verdict: summary.Word(m.Exit), Tone: tone(m.Exit), Facts: matrixFacts(m), Measured: measured}
 	for _, c := range m.Cells {

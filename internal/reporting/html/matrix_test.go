@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/html"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -71,7 +72,7 @@ func TestMatrix(t *testing.T) {
 	text := matrixPage(t, m, "runs")
 	for want, n := range map[string]int{
 		">VIOLATION<": 3, ">CLAIM MISSED<": 2, ">NOT BEGUN<": 3, ">ENVIRONMENT<": 2, // banner, told at length, cells
-		`<article class="example">`: 4, "<th>load.rate</th>": 1,
+		`<article class="example">`: 4, ">load.rate</span></th>": 1, `<span class="what">load.rate</span>`: 3,
 		`href="register-chaos/20261122T061503Z-7f33/report.html"`: 2, "<code>whitewater replay 20261122T061503Z-7f33</code>": 2,
 		"launch n2: port 2379 is taken": 1, "24,012": 7, ">168,084<": 1, "8m24s": 1, "<script": 4,
 	} {
@@ -130,5 +131,22 @@ func TestMatrixExtremes(t *testing.T) {
 	text := matrixPage(t, m, "runs")
 	if strings.Count(text, "<article") != 50 || !strings.Contains(text, "10 more cells") || strings.Count(text, "<code>") != 110 {
 		t.Error("not fifty told at length and ten counted")
+	}
+}
+
+// A wide table continues in a second one, which names the axis again, and the caveats come before both.
+func TestMatrixFigures(t *testing.T) {
+	metrics := strings.Fields("all.rate all.p50 all.p99 recovery.max failover.max catchup.max leader_changes unavailable.max write_gap.max")
+	wide := table.Table{Title: "Figures", Columns: append(table.Keys("target.nodes"), table.Numbers(metrics...)...)}
+	wide.Add(append([]string{"3"}, metrics...)...)
+	text := matrixPage(t, html.Matrix{Tally: "all passed", Tables: []table.Table{wide}, Caveats: []string{"a busy machine"}}, "runs")
+	header, figures, _ := strings.Cut(text, `id="figures"`)
+	if !strings.Contains(header, "a busy machine") || strings.Count(figures, `<span class="what">target.nodes</span> 3`) != 2 {
+		t.Errorf("the caveat isn't first, or a row doesn't name its axis:\n%.3000s", figures)
+	}
+	for _, metric := range metrics {
+		if n := strings.Count(figures, ">"+metric+"</td>") + strings.Count(figures, " "+metric+"</td>"); n != 1 {
+			t.Errorf("%s has %d cells", metric, n)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
+	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -47,6 +48,24 @@ func (m Matrix) measured() *matrixFigures {
 		Plots:  plotAlongAxis(m.Figures, m.Figures.Metrics()),
 		Curves: m.overlays(m.Figures.Groups[:len(key.Names)]), CurveKey: key,
 	}
+}
+
+// inParts divides the tables that are too wide for a page. Each part repeats the keys, so the axes never scroll out of sight.
+func inParts(tables []table.Table) (parts []table.Table) {
+	const maxValues = 8 // columns in a part, beside the keys
+	for _, t := range tables {
+		keys := max(0, slices.IndexFunc(t.Columns, func(c table.Column) bool { return !c.Key }))
+		values := len(t.Columns) - keys
+		count := (values + maxValues - 1) / maxValues
+		for n := range count {
+			part := t.Select(func(i int) bool { return i < keys || (i-keys)*count/values == n })
+			if n < count-1 {
+				part.Notes = nil
+			}
+			parts = append(parts, part)
+		}
+	}
+	return parts
 }
 
 // overlays draws a chart for each operation, with the latency distribution of each group. It pools the runs of a group.

@@ -24,6 +24,7 @@ type page struct {
 	Tone         string // "good", "bad", "open": the verdict's colour
 	TimelineData template.JS
 	Cause        *causeView
+	Next         *summary.Step
 	Gaps         []history.Coverage // those beside the verdict; the coverage record has all of them
 	Overview     overview
 	Facts        []fact
@@ -78,18 +79,12 @@ type tick struct {
 }
 
 func newPage(s *summary.Summary, folder string) *page {
-	p := &page{Summary: s, Tone: tone(s.Exit), Omission: s.Omission(), Doubt: s.Untrusted(), Untimed: s.Latency.Untimed, Glossary: glossary, Open: s.Latency.Paced().Open, Clock: "clock"}
-	switch {
-	case s.Latency.Untimed:
-		p.Clock = "no clock"
-	case s.Latency.Start == 0:
-		p.Clock = "clock of the run"
-	}
+	p := &page{Summary: s, Tone: tone(s.Exit), Omission: s.Omission(), Doubt: s.Untrusted(), Untimed: s.Latency.Untimed, Glossary: glossary, Open: s.Latency.Paced().Open, Clock: clockWord(s)}
 	p.Facts, p.Cause = facts(s), newCauseView(s.Cause)
 	brief, full := result.BriefAndFull(s)
 	p.Overview = newOverview(s, brief, folder)
 	p.Full, p.Flames = full, workFlames(s)
-	p.Gaps = briefGaps(s)
+	p.Gaps, p.Next = briefGaps(s), s.NextAfterReport()
 	for _, r := range s.Checks {
 		if r.Verdict == checker.Skipped {
 			continue
@@ -135,6 +130,17 @@ func newPage(s *summary.Summary, folder string) *page {
 		p.Files = append(p.Files, row)
 	}
 	return p
+}
+
+// clockWord is the key of the sentence that says from when times count.
+func clockWord(s *summary.Summary) string {
+	switch {
+	case s.Latency.Untimed:
+		return "no clock"
+	case s.Latency.Start == 0:
+		return "clock of the run"
+	}
+	return "clock"
 }
 
 func tone(exit int) string {

@@ -12,6 +12,9 @@ import (
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
+// accusedColour marks the operation with the wrong response.
+const accusedColour = "#C0293F"
+
 // Timeline draws a counterexample's operations on a real time axis, a row for each process.
 func Timeline(s *summary.Summary, c summary.Counterexample) string {
 	const rowHeight = 44
@@ -31,7 +34,10 @@ func Timeline(s *summary.Summary, c summary.Counterexample) string {
 	}
 	for _, op := range c.Ops {
 		y := 50 + rowHeight*slices.Index(rows, op.Process)
-		colour := outcomeColours[op.Result.Outcome]
+		colour, textColour, weight, name := outcomeColours[op.Result.Outcome], ink, 400, fmt.Sprint("op ", op.ID)
+		if c.Accused(op) {
+			colour, textColour, weight, name = accusedColour, accusedColour, 700, "✗ "+name
+		}
 		begin, end := x(op.Call), x(op.Return)
 		fmt.Fprintf(&b, `<rect x="%.1f" y="%d" width="%.1f" height="6" rx="3" fill="%s"/>`, begin, y+10, max(4, end-begin), colour)
 		anchor, at := "start", begin
@@ -39,7 +45,8 @@ func Timeline(s *summary.Summary, c summary.Counterexample) string {
 			anchor, at = "end", max(end, begin+4)
 		}
 		asked, told := c.Say(op)
-		fmt.Fprintf(&b, `<text x="%.1f" y="%d" text-anchor="%s" fill="%s">%s</text>`, at, y+4, anchor, ink, escape.XML(summary.Clip(asked+" → "+told, 80)))
+		fmt.Fprintf(&b, `<text x="%.1f" y="%d" text-anchor="%s" fill="%s" font-weight="%d">%s</text>`,
+			at, y+4, anchor, textColour, weight, escape.XML(summary.Clip(name+": "+asked+" → "+told, 80)))
 	}
 	for i := range 5 {
 		at := from + time.Duration(i)*(to-from)/4

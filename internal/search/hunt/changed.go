@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/internal/answers"
 	"github.com/whitewater-kv/whitewater/internal/search/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -93,7 +94,7 @@ func (h *Hunt) changedFacts(a *changedAnswer) [][]string {
 	}
 	rows = append(rows, placeFacts(a.Place)...)
 	path := h.opts.Store.changedPath(h.state, a)
-	return append(rows, []string{"repeat", h.opts.Store.Program + " run " + path + h.state.options()})
+	return append(rows, []string{"repeat", h.opts.Store.Program + " run " + escape.Shell(path) + h.opts.Store.Option + h.state.options()})
 }
 
 // programRows returns the steps of a case's program, without what they expect. Of a long one, it has the last few.

@@ -52,13 +52,17 @@ func (s Store) writePage(w io.Writer, folder string) error {
 			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: summary.Clip(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
 			Takes: e.TakesLine(), Cause: e.Cause, Known: e.Known, Evidence: e.Evidence,
-			Command: s.replay(e.hunt, &e.Finding), Scenario: s.path(e.hunt, &e.Finding, ".yaml"), Issue: e.issue(steps), Steps: steps,
+			Scenario: s.path(e.hunt, &e.Finding, ".yaml"), TestCommand: s.runFile(e.hunt, &e.Finding), Issue: e.issue(steps), Steps: steps,
+		}
+		if e.Trouble == nil {
+			f.Regression = e.describeTest()
+		}
+		if e.Test != "" {
+			f.GoTest = s.path(e.hunt, &e.Finding, testExtension)
 		}
 		report := filepath.Join(s.Root, scenarioName, e.Run, "report.html")
-		if _, err := os.Stat(report); err == nil {
-			f.Report = report
-		} else { // the run was pruned, or is on another machine
-			f.Command = s.runFile(e.hunt, &e.Finding)
+		if _, err := os.Stat(report); err == nil { // otherwise, the run was pruned, or is on another machine
+			f.Report, f.Command = report, s.replay(e.hunt, &e.Finding)
 		}
 		page.Findings = append(page.Findings, f)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 	"github.com/whitewater-kv/whitewater/internal/text/outline"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -113,7 +114,7 @@ func (s Store) replay(h *State, f *Finding) string {
 
 // runFile is the command that runs a finding's file. That of a violation says itself how it is run.
 func (s Store) runFile(h *State, f *Finding) string {
-	command := s.Program + " run " + s.path(h, f, ".yaml")
+	command := s.Program + " run " + escape.Shell(s.path(h, f, ".yaml")) + s.Option
 	if f.Trouble != nil {
 		command += h.options()
 	}

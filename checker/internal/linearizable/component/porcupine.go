@@ -9,7 +9,9 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/model"
+	"github.com/whitewater-kv/whitewater/internal/records/optext"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 )
 
@@ -74,7 +76,7 @@ func (s state) step(o *Op) (ok bool, after state) {
 	return true, state{next, next.contents(true), s.remaining}
 }
 
-func (m *modelling) model(name func(id int) string) porcupine.Model {
+func (m *modelling) model(name func(*Op) string) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return state{newReplay(m.part), "", len(m.part.Ops) - m.part.open()} },
 		Step: func(at, in, _ any) (bool, any) {
@@ -88,7 +90,7 @@ func (m *modelling) model(name func(id int) string) porcupine.Model {
 		Equal: func(a, b any) bool { return a.(state).text == b.(state).text },
 		DescribeOperation: func(in, _ any) string {
 			if o := in.(*Op); o.ID != None {
-				return name(o.ID)
+				return name(o)
 			}
 			return fmt.Sprintf("lease %x ends", in.(*Op).Lease)
 		},
@@ -104,9 +106,8 @@ func (p *Part) operations(forever time.Duration) (out []porcupine.Operation) {
 	return out
 }
 
-// Picture is Porcupine's own page for the few operations of a counterexample, or nil if the time was too short. line
-// describes an operation by its ID.
-func Picture(ctx context.Context, p *Part, line func(id int) string) []byte {
+// Picture is Porcupine's own page for the few operations of a counterexample, or nil if the time was too short.
+func Picture(ctx context.Context, h *history.History, p *Part) []byte {
 	end := time.Duration(0)
 	for i := range p.Ops {
 		if end = max(end, p.Ops[i].Call); p.Ops[i].Return != verdict.Forever {
@@ -114,7 +115,7 @@ func Picture(ctx context.Context, p *Part, line func(id int) string) []byte {
 		}
 	}
 	m := &modelling{part: p, ctx: ctx, effort: porcupineSteps}
-	model := m.model(line)
+	model := m.model(func(o *Op) string { return label(h.Ops[o.ID], o) })
 	_, info := porcupine.CheckOperationsVerbose(model, p.operations(end+1), 0)
 	if m.stopped {
 		return nil
@@ -125,4 +126,22 @@ func Picture(ctx context.Context, p *Part, line func(id int) string) []byte {
 		return nil
 	}
 	return page.Bytes()
+}
+
+// label describes a recorded operation in a few words: "op 98: get r9 → 3". It leaves out the revisions and versions of values.
+func label(op history.Op, checked *Op) string {
+	const maxLength = 40       // in characters, for the request and for the response
+	if checked.Result == nil { // the value that it replaced plays no part
+		op.Result.Prev = nil
+	}
+	op.Result.Said, op.Result.KVs, op.Result.Prev = nil, onlyValues(op.Result.KVs), onlyValues(op.Result.Prev)
+	asked, told := optext.Say(op)
+	return fmt.Sprintf("op %d: %s → %s", op.ID, verdict.ClipText(asked, maxLength), verdict.ClipText(told, maxLength))
+}
+
+func onlyValues(all []history.KV) (plain []history.KV) {
+	for _, kv := range all {
+		plain = append(plain, history.KV{Key: kv.Key, Value: kv.Value})
+	}
+	return plain
 }
