@@ -1,8 +1,11 @@
 package store
 
 import (
+	"bufio"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -47,6 +50,7 @@ func TestTail(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := next(t, tail)
+		part = slices.DeleteFunc(part, func(r history.Record) bool { return r.Response != nil || r.Evidence != nil || r.Log != nil })
 		if got != lines(part) {
 			t.Errorf("got\n%s\nwant\n%s", got, lines(part))
 		}
@@ -85,6 +89,17 @@ func TestTailTorn(t *testing.T) {
 	}
 	if got += next(t, tail); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// Lines that are longer than the buffer are kept or left out as a whole.
+func TestWithoutBulk(t *testing.T) {
+	const bulk = `{"type":"evidence",`
+	kept := strings.Repeat("x", 32) + bulk + "\n"
+	text := bulk + strings.Repeat("y", 100) + "\n" + kept + `{"type":"response","watch":1}` + "\nlast"
+	got, err := io.ReadAll(&withoutBulk{lines: bufio.NewReaderSize(strings.NewReader(text), 32)})
+	if err != nil || string(got) != kept+"last" {
+		t.Errorf("%q, %v", got, err)
 	}
 }
 
