@@ -64,7 +64,7 @@ func lsCommand(a *app) *cobra.Command {
 
 // brieflySet writes a few short settings in the form of a selector, and counts the others.
 func brieflySet(settings map[string]string) string {
-	brief, others := listing.Terms(settings)
+	brief, others := listing.Terms(settings, 3)
 	text := strings.Join(brief, ",")
 	if len(others) > 0 {
 		text += fmt.Sprintf(" (%d more in -o json)", len(others))

@@ -75,9 +75,9 @@ func tellApart(runs []Run) {
 	}
 }
 
-// Terms writes settings as FIELD=VALUE. It returns a few short ones for a run's row in a list, and the others.
-func Terms(settings map[string]string) (brief, others []string) {
-	const most, longest = 3, 60
+// Terms writes settings as FIELD=VALUE. It returns at most so many short ones for a run's row in a list, and the others.
+func Terms(settings map[string]string, most int) (brief, others []string) {
+	const longest = 60
 	for _, path := range slices.Sorted(maps.Keys(settings)) {
 		if term := path + "=" + settings[path]; len(brief) < most && (len(term) <= longest || len(settings) == 1) {
 			brief = append(brief, summary.Clip(term, 2*longest))

@@ -74,6 +74,9 @@ func (f *flow) add(r history.Record) {
 
 // update brings the latencies up to date after records were added, and forgets what is too old.
 func (f *flow) update() {
+	if underLoad := f.meta.LoadEnd == 0 || f.now < f.meta.LoadEnd; underLoad && len(f.seconds) > 0 {
+		f.at(int(f.now / time.Second)) // in an outage, no operation returns that would add the seconds
+	}
 	f.settle(int(f.now/time.Second) - openSeconds)
 	maps.DeleteFunc(f.faults, func(_ int, fault history.Fault) bool {
 		return fault.End > 0 && fault.End < f.now-secondsKept*time.Second

@@ -2,7 +2,9 @@ package serve
 
 import (
 	"cmp"
+	"io/fs"
 	"net/http"
+	"os"
 	"slices"
 	"strconv"
 	"sync"
@@ -17,7 +19,8 @@ type follower struct {
 	mu   sync.Mutex
 	tail *store.Tail
 	flow *flow
-	used time.Time // under the site's lock
+	file fs.FileInfo // of the history; nil = there was none
+	used time.Time   // under the site's lock
 }
 
 // The bounds of following: runs at a time, and the parts of a long history that one look reads.
@@ -50,7 +53,9 @@ func (f *follower) look(tell func(*flow, bool)) error {
 func (s *site) follow(f *found) (*follower, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if one := s.followers[f.path]; one != nil {
+	// When a simulated run ends, its history replaces the file that it began with.
+	file, _ := f.files.Stat(store.HistoryFile) // the tail reports what is wrong with it
+	if one := s.followers[f.path]; one != nil && os.SameFile(one.file, file) {
 		one.used = s.now()
 		return one, nil
 	}
@@ -67,7 +72,7 @@ func (s *site) follow(f *found) (*follower, error) {
 		}
 		delete(s.followers, oldest)
 	}
-	one := &follower{tail: run.Tail(), flow: newFlow(), used: s.now()}
+	one := &follower{tail: run.Tail(), flow: newFlow(), file: file, used: s.now()}
 	s.followers[f.path] = one
 	return one, nil
 }

@@ -145,6 +145,31 @@ func TestTotals(t *testing.T) {
 	}
 }
 
+// In an outage, the last second is one without answers, and not the last one that had some.
+func TestOutage(t *testing.T) {
+	s := open(t)
+	run := s.begin("calm", "2026-11-22T06:15:00Z")
+	s.record(run.Record, text(t, "p1 n1 [1.1s 1.2s] put x 1 -> ok rev=2\nstatus n1 [3.5s] down killed"))
+	if seconds := s.live("/api" + address("calm", run.ID(), "live")).Seconds; len(seconds) != 3 || seconds[2].OK != 0 {
+		t.Errorf("%+v", seconds)
+	}
+}
+
+// A simulated run gets its history at its end, from another process.
+func TestAdoptedHistory(t *testing.T) {
+	s := open(t)
+	run, recorded := s.begin("calm", "2026-11-22T06:15:00Z"), s.begin("simulated", "2026-11-22T06:15:00Z")
+	api := "/api" + address("calm", run.ID(), "live")
+	s.live(api)
+	s.record(recorded.Record, text(t, "p1 n1 [1.1s 1.2s] put x 1 -> ok rev=2"))
+	if err := run.Adopt(recorded.Path(), true); err != nil {
+		t.Fatal(err)
+	}
+	if seconds := s.live(api).Seconds; len(seconds) != 1 || seconds[0].OK != 1 {
+		t.Errorf("%+v", seconds)
+	}
+}
+
 // Many look at once, at more runs than are kept, and each sees all of its run.
 func TestLiveMany(t *testing.T) {
 	s := open(t)

@@ -65,7 +65,8 @@ func newRun(stored listing.Run) Run {
 		r.State = "unfinished"
 	}
 	if r.Target = d.Target.Name; d.Target.Nodes > 0 && r.Target != "" {
-		r.Target = fmt.Sprintf("%s %s × %d", d.Target.Name, d.Target.Version, d.Target.Nodes)
+		version := strings.TrimPrefix(d.Target.Version+" ", d.Target.Name+" ") // some stores repeat their name there
+		r.Target = fmt.Sprintf("%s %s× %d", d.Target.Name, version, d.Target.Nodes)
 	}
 	for _, op := range d.Ops {
 		r.Ops += op.OK + op.Fail + op.Info
@@ -108,6 +109,9 @@ func (r Run) Tone() string {
 	return "open"
 }
 
+// settingsShown is how many settings a row has before the reader asks for the others.
+const settingsShown = 6
+
 // row is a run as the list shows it. The search goes through the same texts.
 type row struct {
 	Run
@@ -121,7 +125,7 @@ type row struct {
 func newRow(stored listing.Run, origins map[string][]link) row {
 	r := row{Run: newRun(stored), Ref: stored.Ref(), Began: localTime(stored.Time)}
 	r.PartOf, r.Size = origins[r.Ref], bytesText(r.Bytes)
-	r.Brief, r.Others = listing.Terms(r.Settings)
+	r.Brief, r.Others = listing.Terms(r.Settings, settingsShown)
 	if r.Seed != 0 {
 		r.SeedText = strconv.FormatUint(r.Seed, 10)
 	}

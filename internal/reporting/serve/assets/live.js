@@ -94,7 +94,9 @@
         line("p50", "ok", duration), line("p99", "fail", duration, { dash: [8, 3] }), line(say("longest"), "info", duration, { dash: [2, 3] }),
       ], duration, { splits: decades, filter: (_, at) => at });
     }
-    const x = seconds.map((s) => Math.round(s.t - state.load_start)), of = (key) => seconds.map((s) => s[key]);
+    // A second that is only partly under load would look like an outage.
+    const end = Math.min(state.now, state.load_end || Infinity), whole = seconds.filter((s, i) => i === 0 || s.t + 1 <= end);
+    const x = whole.map((s) => Math.round(s.t - state.load_start)), of = (key) => whole.map((s) => s[key]);
     throughput.setData([x, of("ok"), of("unknown"), of("fail")]);
     latency.setData([x, of("p50"), of("p99"), of("max")]);
   }
@@ -134,7 +136,7 @@
     $("verdict").className = "verdict " + (run.verdict ? (run.exit_code === 0 ? "good" : [1, 3, 70].includes(run.exit_code) ? "bad" : "open") : "open");
     const ended = run.state === "finished" && run.verdict;
     const stopped = "The run has ended, and was not checked. To check it:";
-    const reason = ended ? say(run.reason) + " " : running ? say(state.behind ? "Reading what was recorded so far." : stages[state.stage] || state.stage) : say(stopped) + " " + page.dataset.check;
+    const reason = ended ? say(run.reason) + " · " : running ? say(state.behind ? "Reading what was recorded so far." : stages[state.stage] || state.stage) : say(stopped) + " " + page.dataset.check;
     if ($("reason").textContent !== reason + (ended ? say("The report") : "")) {
       $("reason").textContent = reason;
       if (ended) {
@@ -164,23 +166,15 @@
     if (state) words(), numbers(), tables(), draw();
   };
 
-  // moveOn is for a run that has ended or is gone. The server knows what to show for it: its verdict, its report, or another run.
-  async function moveOn(stale) {
-    if (follows && await toNextRun()) return;
-    if (stale) location.reload();
-    else if (follows) repeat(toNextRun);
-  }
-
   repeat(async () => {
     try {
       // The last seconds are asked for again: what was answered in them may have come in meanwhile.
       const since = seconds.length ? seconds[seconds.length - 1].t - 4 : -1;
       state = await get(api + "?since=" + since);
     } catch (err) {
-      const removed = err.status === 404;
-      if (removed) moveOn(true);
-      else put("reason", say("Lost the connection to the server:") + " " + err.message);
-      return removed;
+      if (err.status === 404) return location.reload(), true; // the run was removed, and the server knows what to show instead
+      put("reason", say("Lost the connection to the server:") + " " + err.message);
+      return false;
     }
     const first = state.seconds.length ? state.seconds[0].t : Infinity;
     seconds = seconds.filter((s) => s.t < first).concat(state.seconds).slice(-shown);
@@ -188,8 +182,9 @@
     numbers();
     tables();
     draw();
-    const over = !isRunning() && !state.behind;
-    if (over) moveOn(!page.classList.contains("ended"));
-    return over;
+    if (isRunning() || state.behind) return false;
+    if (follows && await toNextRun()) return true;
+    if (state.run.state !== page.dataset.state) return location.reload(), true; // for the page's head: its report, size, and campaign
+    return !follows && state.run.verdict !== "";
   });
 })();
