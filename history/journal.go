@@ -45,6 +45,7 @@ type Journal struct {
 	ops   []*Op              // those that have returned; not copied until the end, because there are many and they are large
 	open  map[int]*Op        // those that have not, by ID
 	watch map[int]int        // a watch's ID to its place in h.Watches
+	fault map[int]int        // a fault's ID to its place in h.Faults
 	sent  [][]*WatchResponse // to each of h.Watches; copied at the end, as ops
 	last  time.Duration
 
@@ -54,7 +55,7 @@ type Journal struct {
 // Add takes the next record. The journal keeps what it points to, and changes it: large values become those that it has.
 func (j *Journal) Add(r Record) {
 	if j.open == nil {
-		j.open, j.watch = map[int]*Op{}, map[int]int{}
+		j.open, j.watch, j.fault = map[int]*Op{}, map[int]int{}, map[int]int{}
 	}
 	j.last = max(j.last, r.at())
 	switch {
@@ -72,7 +73,7 @@ func (j *Journal) Add(r Record) {
 		place := j.addWatch(Watch{ID: r.WatchID, Resumes: -1})
 		j.sent[place] = append(j.sent[place], r.Response)
 	case r.Fault != nil:
-		j.h.Faults = replaceFault(j.h.Faults, *r.Fault)
+		j.addFault(r.Fault)
 	case r.Status != nil:
 		j.h.Statuses = append(j.h.Statuses, *r.Status)
 	case r.Evidence != nil:
@@ -84,6 +85,16 @@ func (j *Journal) Add(r Record) {
 	case r.Meta != nil:
 		j.h.Meta = *r.Meta
 	}
+}
+
+// addFault replaces any earlier record of the same fault.
+func (j *Journal) addFault(f *Fault) {
+	if place, known := j.fault[f.ID]; known {
+		j.h.Faults[place] = *f
+		return
+	}
+	j.fault[f.ID] = len(j.h.Faults)
+	j.h.Faults = append(j.h.Faults, *f)
 }
 
 // addLog adds the rest of a member's evidence, or more of it.

@@ -31,6 +31,7 @@ type Phaser struct {
 	asked    map[NodeID]bool            // the members that got some before the first fault
 	recent   []timing                   // the operations that a recovery may still depend on
 	due      time.Duration              // of the latest operation
+	disorder time.Duration              // by how much, at most, an operation was due before one that was added earlier
 
 	phases     []Phase
 	settled    int           // how many of them come before that span's quiet phase
@@ -75,6 +76,7 @@ func (p *Phaser) Add(op *Op) {
 		return
 	}
 	p.due = max(p.due, op.Due)
+	p.disorder = max(p.disorder, p.due-op.Due)
 	if op.Return >= p.Known()-step {
 		p.recent = append(p.recent, timing{op.Due, op.Call, op.Return, op.Node, op.Result.Outcome})
 	}
@@ -104,8 +106,13 @@ func (p *Phaser) Reach(until time.Duration) {
 			break
 		}
 	}
+	p.recent = p.withoutPast(p.recent)
+}
+
+// withoutPast deletes the operations that have returned too early to matter for the phases that aren't known yet.
+func (p *Phaser) withoutPast(ops []timing) []timing {
 	needed := p.Known() - step
-	p.recent = slices.DeleteFunc(p.recent, func(op timing) bool { return op.ret < needed })
+	return slices.DeleteFunc(ops, func(op timing) bool { return op.ret < needed })
 }
 
 // advance finds the next part of the time between a healing and the next fault, and reports whether enough was known for that.
@@ -120,7 +127,7 @@ func (p *Phaser) advance(until, nextFault time.Duration) bool {
 		p.extend("recovery", min(outage.To, nextFault))
 		p.recovering = true
 	case p.recovering:
-		recovered, sure := p.recovered(until)
+		recovered, sure := p.recovered(until, nextFault)
 		if !sure || known < min(p.at+ForGood, nextFault) {
 			return false
 		}

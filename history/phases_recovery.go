@@ -22,8 +22,9 @@ type timing struct {
 }
 
 // recovered returns from when the store serves as before, after the healing or the outage with which the known phases end. It isn't
-// sure of that until enough operations have been added, which are those that were called before a moment.
-func (p *Phaser) recovered(until time.Duration) (at time.Duration, sure bool) {
+// sure of that until enough operations have been added, which are those that were called before a moment. A result after the
+// next fault only says that it hadn't recovered by then.
+func (p *Phaser) recovered(until, nextFault time.Duration) (at time.Duration, sure bool) {
 	start := p.at - (p.at-p.spans[p.next].To)%step
 	if until != Forever && until-start < watched {
 		return 0, false
@@ -34,14 +35,28 @@ func (p *Phaser) recovered(until time.Duration) (at time.Duration, sure bool) {
 			b.awaited = append(b.awaited, node)
 		}
 	}
-	for _, op := range p.recent {
-		if op.due-start < watched && op.ret >= start {
+	horizon := min(start+recoveryLimit-step, nextFault) + step + second // the end of the last window that matters
+	for _, op := range p.dueBefore(horizon) {
+		if op.due < horizon && op.ret >= start {
 			b.add(op)
 		}
 	}
 	// An operation may be called long after it was due, but only by a client that was busy until then. It can't make a recovery shorter.
 	at = b.recovered()
 	return at, until == Forever || at >= start+recoveryLimit || min(until, p.due)-second > b.returned
+}
+
+// dueBefore returns the recent operations that were due before a moment, and a few more. It forgets those of them that are past, so that
+// a history with many faults isn't read from its beginning for each.
+func (p *Phaser) dueBefore(until time.Duration) []timing {
+	end := slices.IndexFunc(p.recent, func(op timing) bool { return op.due-p.disorder >= until })
+	if end < 0 {
+		end = len(p.recent)
+	}
+	kept := p.withoutPast(p.recent[:end])
+	p.recent = p.recent[end-len(kept):]
+	copy(p.recent, kept)
+	return p.recent[:len(kept)]
 }
 
 // backlog counts, for every step after a healing or an outage, the operations that were due, called or returned in it.
@@ -81,10 +96,12 @@ func (b *backlog) add(op timing) {
 		b.ok[end]++
 	}
 	if within(call) {
-		if b.calls[op.node] == nil {
-			b.calls[op.node] = &[steps]answers{}
+		calls := b.calls[op.node]
+		if calls == nil {
+			calls = &[steps]answers{}
+			b.calls[op.node] = calls
 		}
-		count := &b.calls[op.node][call]
+		count := &calls[call]
 		count.calls++
 		switch op.outcome {
 		case OK:

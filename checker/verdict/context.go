@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
@@ -108,6 +109,17 @@ func FaultEnd(fault history.Fault) time.Duration {
 // Active reports whether a fault was active at any time between two moments.
 func Active(fault *history.Fault, from, to time.Duration) bool {
 	return fault.Start <= to && FaultEnd(*fault) >= from
+}
+
+// IndexFaults is for code that asks about many times, which would be slow with a loop over all faults of a long run. A fault counts from its
+// start until its end, or forever if its effect may remain.
+func IndexFaults(h *history.History) *moments.Index[history.Fault] {
+	return moments.NewIndex(h.Faults, func(f *history.Fault) (from, to time.Duration) {
+		if f.MayRemain() {
+			return f.Start, Forever
+		}
+		return f.Start, FaultEnd(*f)
+	})
 }
 
 // FaultOn reports whether a fault hit the member at any time between two moments.

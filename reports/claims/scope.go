@@ -65,13 +65,33 @@ func (c Claim) narrow(f Facts) Facts {
 	switch {
 	case c.Member == "":
 	case c.Metric.OfMembers:
-		f.Statuses = slices.DeleteFunc(slices.Clone(f.Statuses), func(s history.Status) bool { return s.Node != c.Member })
+		f.Statuses = statusesOf(c.Member, f.Statuses)
 	case f.OfMember == nil:
 		f.Recording = latency.Measure(&history.History{})
 	default:
 		f.Recording, f.Planned = f.OfMember(c.window()), nil
 	}
 	return c.narrowToWorkload(f)
+}
+
+// statusesOf only copies the statuses if there are those of other members. A long run has a hundred megabytes of them.
+func statusesOf(member history.NodeID, all []history.Status) []history.Status {
+	count := 0
+	for i := range all {
+		if all[i].Node == member {
+			count++
+		}
+	}
+	if count == len(all) {
+		return all
+	}
+	own := make([]history.Status, 0, count)
+	for i := range all {
+		if all[i].Node == member {
+			own = append(own, all[i])
+		}
+	}
+	return own
 }
 
 // doubtScope keeps a claim from being met by only a part of what it is about. The rest isn't expected to make up for a miss.

@@ -3,6 +3,7 @@ package summary
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -72,7 +73,7 @@ const pollMargin = 2 * time.Second
 const reconnectTime = 100 * time.Millisecond
 
 // catchUps measures the targets of a fault. It leaves out those about which the statuses say nothing.
-func (s *Summary) catchUps(h *history.History, f *history.Fault, service *serviceTally) (all []CatchUp) {
+func (s *Summary) catchUps(h *history.History, f *history.Fault, t *faultTally, service *serviceTally) (all []CatchUp) {
 	if !f.TookEffect || !hinders(f) || f.Does(history.ResetsTerms, history.Storms) {
 		return nil
 	}
@@ -81,9 +82,9 @@ func (s *Summary) catchUps(h *history.History, f *history.Fault, service *servic
 		if down.To == 0 {
 			continue
 		}
-		led, served := s.ledAgain(h, f, down.To), service.servedAgain(node, down.To)
-		c, measured := s.catchUp(h, node, down, Span{led, nextHindrance(h, f, node, down.To)}, served)
-		if lost := quorumLoss(h, led, led+c.AtLeast).From; c.AtLeast > 0 && lost != history.Forever {
+		led, served := s.ledAgain(t, f, down.To), service.servedAgain(node, down.To)
+		c, measured := s.catchUp(h, node, down, Span{led, t.nextHindrance(f, node, down.To)}, served)
+		if lost := t.quorumLoss(h, led, led+c.AtLeast).From; c.AtLeast > 0 && lost != history.Forever {
 			c, measured = s.catchUp(h, node, down, Span{led, lost}, served)
 		}
 		if measured && !leftOnCommand(h, f, node, down.To+c.AtLeast+pollMargin) {
@@ -119,18 +120,17 @@ func downtimeOf(f *history.Fault, node history.NodeID) Span {
 }
 
 // ledAgain returns the first moment, from healed on, at which the cluster wasn't without a leader because of another fault.
-func (s *Summary) ledAgain(h *history.History, own *history.Fault, healed time.Duration) time.Duration {
-	var last *history.Fault // that hit the leader
-	for i := range h.Faults {
-		if f := &h.Faults[i]; f.Start < healed && f.TookEffect && hinders(f) && slices.Contains(f.Nodes, f.LeaderBefore) {
-			last = f
-		}
-	}
-	if last == nil || last.ID == own.ID {
+func (s *Summary) ledAgain(t *faultTally, own *history.Fault, healed time.Duration) time.Duration {
+	earlier := sort.Search(len(t.leaderHits), func(i int) bool { return t.leaderHits[i].Start >= healed })
+	if earlier == 0 || t.leaderHits[earlier-1].ID == own.ID {
 		return healed
 	}
+	begunBy := min(healed, verdict.FaultEnd(*t.leaderHits[earlier-1])) + pollMargin
 	for _, gap := range s.leaderGaps.provenFrom(healed - pollMargin) {
-		if end := s.leaderGaps.endOf(gap); end > healed && gap.From-pollMargin < min(healed, verdict.FaultEnd(*last)) {
+		if gap.From >= begunBy {
+			break
+		}
+		if end := s.leaderGaps.endOf(gap); end > healed {
 			return end
 		}
 	}
@@ -138,19 +138,17 @@ func (s *Summary) ledAgain(h *history.History, own *history.Fault, healed time.D
 }
 
 // nextHindrance returns the first moment, from healed on, at which another fault hinders a member, or the leader that it catches up from.
-func nextHindrance(h *history.History, own *history.Fault, node history.NodeID, healed time.Duration) time.Duration {
-	next := history.Forever
-	for i := range h.Faults {
-		f := &h.Faults[i]
-		if f.ID == own.ID || f.Start >= next || verdict.FaultEnd(*f) <= healed {
+func (t *faultTally) nextHindrance(own *history.Fault, node history.NodeID, healed time.Duration) time.Duration {
+	for f := range t.all.Between(healed, history.Forever) {
+		if f.ID == own.ID || verdict.FaultEnd(*f) <= healed {
 			continue
 		}
 		hitsLeader := f.Start >= healed && slices.Contains(f.Nodes, f.LeaderBefore)
 		if (slices.Contains(f.Nodes, node) || hitsLeader) && hinders(f) && !f.Does(history.Slows) { // a slow member still catches up
-			next = max(f.Start, healed)
+			return max(f.Start, healed)
 		}
 	}
-	return next
+	return history.Forever
 }
 
 // catchUp measures one member. Only the span in which no other fault hindered it counts for the lower bound. So does an unanswered

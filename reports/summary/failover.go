@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
@@ -12,19 +13,26 @@ import (
 
 // measureMembers adds the leader gaps, and the failover and catch-up times, to the faults.
 func (s *Summary) measureMembers(h *history.History, t *faultTally, service *serviceTally) {
+	s.leaderGaps.measure(s.Faults, t.supersededAt)
+	leaders := s.knownLeaders()
+	var replacing []*Fault // earlier faults whose failover may not be over
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		f.LeaderGapAtLeast, f.LeaderGap = s.leaderGaps.ofFault(s.Faults, i, t.supersededAt(i))
-		if s.allowsFailover(h, f) {
+		replacing = slices.DeleteFunc(replacing, func(earlier *Fault) bool { return earlier.Start+earlier.Failover <= f.Start })
+		if allowsFailover(h, f, replacing) {
 			struck := leaderStruck(h, &f.Fault).from(service.lastWrites[f.ID])
 			f.failoverFrom = struck.To
-			f.FailoverAtLeast, f.Failover = s.failover(h, i, t, struck)
+			f.FailoverAtLeast, f.Failover = s.failover(h, i, t, leaders, struck)
+			if len(leaders) > 0 {
+				f.unreplaced = s.withoutSuccessor(h, f, t)
+			}
+			replacing = append(replacing, f)
 		}
 		const electionTempos = 3 // a follower waits for up to two election timeouts, and polls have to see the result
-		if absent := s.withoutSuccessor(h, f); absent > electionTempos*history.Tempo(h.Meta.ElectionTimeout) {
-			f.FailoverAtLeast, f.Failover = absent, Never
+		if f.unreplaced > electionTempos*history.Tempo(h.Meta.ElectionTimeout) {
+			f.FailoverAtLeast, f.Failover, f.unreplaced = f.unreplaced, Never, 0
 		}
-		f.CatchUp = s.catchUps(h, &f.Fault, service)
+		f.CatchUp = s.catchUps(h, &f.Fault, t, service)
 	}
 }
 
@@ -47,14 +55,14 @@ func ShowFailover(faults ...Fault) string {
 
 // failover returns the bounds of the failover time of the fault at index i. Time without a quorum only counts for the upper bound. There
 // is no failover if the quorum was lost for as long as the leader was out.
-func (s *Summary) failover(h *history.History, i int, t *faultTally, struck Span) (atLeast, took time.Duration) {
+func (s *Summary) failover(h *history.History, i int, t *faultTally, leaders []Leader, struck Span) (atLeast, took time.Duration) {
 	f := &s.Faults[i]
-	atLeast, took = s.timeToSuccessor(h, i, t, struck)
+	atLeast, took = s.timeToSuccessor(h, i, t, leaders, struck)
 	waited := Span{struck.To, struck.To + atLeast}
-	lost, healed := quorumLoss(h, waited.From, waited.To), downtimeOf(&f.Fault, f.LeaderBefore).To
+	lost, healed := t.quorumLoss(h, waited.From, waited.To), downtimeOf(&f.Fault, f.LeaderBefore).To
 	switch {
 	case lost.From == history.Forever, lost.To < cmp.Or(healed, history.Forever):
-		return longestQuorum(h, waited), took
+		return t.longestQuorum(h, waited), took
 	case lost.From == waited.From:
 		return 0, 0
 	}
@@ -62,8 +70,8 @@ func (s *Summary) failover(h *history.History, i int, t *faultTally, struck Span
 }
 
 // timeToSuccessor returns the bounds of the time from when the fault at index i struck the leader until another one served.
-func (s *Summary) timeToSuccessor(h *history.History, i int, t *faultTally, struck Span) (atLeast, took time.Duration) {
-	next, leaderlessUntil := s.successor(i, Span{struck.From, t.supersededAt(i)})
+func (s *Summary) timeToSuccessor(h *history.History, i int, t *faultTally, leaders []Leader, struck Span) (atLeast, took time.Duration) {
+	next, leaderlessUntil := s.successor(i, leaders, Span{struck.From, t.supersededAt(i)})
 	switch {
 	case next.Node == "" && leaderlessUntil > struck.To:
 		return leaderlessUntil - struck.To, Never
@@ -81,20 +89,22 @@ func (s *Summary) timeToSuccessor(h *history.History, i int, t *faultTally, stru
 
 // allowsFailover reports whether a fault hindered the leader, and left enough members to elect another one. It didn't if an earlier fault
 // had already taken out that leader.
-func (s *Summary) allowsFailover(h *history.History, f *Fault) bool {
-	replacing := slices.ContainsFunc(s.Faults, func(earlier Fault) bool {
-		return earlier.LeaderBefore == f.LeaderBefore && earlier.Start < f.Start && f.Start < earlier.Start+earlier.Failover
-	})
+func allowsFailover(h *history.History, f *Fault, replacing []*Fault) bool {
+	takenOut := slices.ContainsFunc(replacing, func(earlier *Fault) bool { return earlier.LeaderBefore == f.LeaderBefore && earlier.Start < f.Start })
 	keepsQuorum := 2*downWithLeader(&f.Fault) < len(h.Meta.Nodes)
-	return f.TookEffect && hinders(&f.Fault) && slices.Contains(f.Nodes, f.LeaderBefore) && keepsQuorum && !replacing
+	return hindersLeader(&f.Fault) && keepsQuorum && !takenOut
+}
+
+func hindersLeader(f *history.Fault) bool {
+	return f.TookEffect && slices.Contains(f.Nodes, f.LeaderBefore) && hinders(f)
 }
 
 // withoutSuccessor returns for how long a fault kept the leader from serving, if nobody took over until it was healed; otherwise 0.
-func (s *Summary) withoutSuccessor(h *history.History, f *Fault) time.Duration {
-	if f.Failover != 0 || len(f.Downtimes) > 0 || len(s.knownLeaders()) == 0 || !s.allowsFailover(h, f) {
+func (s *Summary) withoutSuccessor(h *history.History, f *Fault, t *faultTally) time.Duration {
+	if f.Failover != 0 || len(f.Downtimes) > 0 {
 		return 0
 	}
-	absent := longestQuorum(h, Span{leaderStruck(h, &f.Fault).To, f.Heal})
+	absent := t.longestQuorum(h, Span{leaderStruck(h, &f.Fault).To, f.Heal})
 	// Only statuses show that nobody took over from a frozen leader. Otherwise, the writes must have stalled.
 	if f.Does(history.Freezes) && len(s.Leaders) > 0 || f.AtLeast >= absent*9/10 {
 		return absent
@@ -118,8 +128,8 @@ func (s *Summary) failoverTrials(h *history.History) (trials []claims.Recovery) 
 		return nil
 	}
 	for _, f := range s.Faults {
-		if absent := s.withoutSuccessor(h, &f); absent > slowest {
-			trials = append(trials, claims.Recovery{Fault: "no other leader took over after " + s.Describe(f.Fault), From: f.Start, FirstOK: absent})
+		if f.unreplaced > slowest {
+			trials = append(trials, claims.Recovery{Fault: "no other leader took over after " + s.Describe(f.Fault), From: f.Start, FirstOK: f.unreplaced})
 		}
 	}
 	return trials
@@ -194,7 +204,7 @@ func downWithLeader(f *history.Fault) (n int) {
 
 // successor returns the leader that took over because of the fault at index i. If there was none, and the old one didn't return either,
 // it returns until when that was observed. own is the time in which an election can be the fault's doing.
-func (s *Summary) successor(i int, own Span) (next Leader, leaderlessUntil time.Duration) {
+func (s *Summary) successor(i int, leaders []Leader, own Span) (next Leader, leaderlessUntil time.Duration) {
 	f, struck := &s.Faults[i], own.From
 	isNew := func(l Leader) bool {
 		return l.Term > f.TermBefore || l.Node != f.LeaderBefore && l.Term == f.TermBefore
@@ -220,8 +230,11 @@ func (s *Summary) successor(i int, own Span) (next Leader, leaderlessUntil time.
 			break
 		}
 	}
-	for _, l := range s.knownLeaders() {
-		if l.At > struck && l.At <= until && isNew(l) {
+	after := func(at time.Duration) int {
+		return sort.Search(len(leaders), func(n int) bool { return leaders[n].At > at })
+	}
+	for _, l := range leaders[after(struck):after(max(struck, until))] {
+		if isNew(l) {
 			return l, 0
 		}
 	}

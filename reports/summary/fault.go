@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/pick"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -36,6 +37,7 @@ type Fault struct {
 
 	episode      Span          // that Resumed is about
 	failoverFrom time.Duration // when FailoverAtLeast began
+	unreplaced   time.Duration // for how long it kept the leader out, if that was too brief for a failover
 }
 
 // Begin is when the fault struck. Clients may feel it from then on, even if its injection takes a while.
@@ -108,7 +110,7 @@ func beside(h *history.History) (all []string) {
 		tried, done int
 		during      map[string]int
 	}
-	counts := map[string]*count{}
+	counts, faults := map[string]*count{}, verdict.IndexFaults(h)
 	for _, work := range h.Faults {
 		if !work.Beside {
 			continue
@@ -122,8 +124,8 @@ func beside(h *history.History) (all []string) {
 			continue
 		}
 		c.done++
-		for i := range h.Faults {
-			if f := &h.Faults[i]; !f.Beside && f.TookEffect && f.Start < work.Active && work.Start < f.End {
+		for f := range faults.Between(work.Start, work.Active) {
+			if !f.Beside && f.TookEffect && f.Start < work.Active && work.Start < f.End {
 				c.during[f.Name]++
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
@@ -95,8 +96,9 @@ const notableDowntime = 2 * time.Second
 func (s *Summary) downtimeWarnings(h *history.History) (warnings []string) {
 	const most = 3
 	statuses := h.StatusesBetween(s.Latency.Start, s.loadEnd())
+	faults := verdict.IndexFaults(h)
 	for i, node := range h.Meta.Nodes {
-		spans := slices.DeleteFunc(downtimes(statuses, node, s.loadEnd()), func(span Span) bool { return followsFault(h, node, span) })
+		spans := slices.DeleteFunc(downtimes(statuses, node, s.loadEnd()), func(span Span) bool { return followsFault(h, faults, node, span) })
 		if len(spans) == 0 {
 			continue
 		}
@@ -137,15 +139,15 @@ func downtimes(statuses []history.Status, node history.NodeID, end time.Duration
 
 // followsFault reports whether a fault may have caused a member's downtime. A fault on other members counts, too, because some stores
 // answer nothing without a quorum. A fault's own targets may be down until they have recovered.
-func followsFault(h *history.History, node history.NodeID, down Span) bool {
-	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
-		if f.Start > down.From+notableDowntime {
-			return false
-		}
+func followsFault(h *history.History, faults *moments.Index[history.Fault], node history.NodeID, down Span) bool {
+	for f := range faults.Between(down.From-max(notableDowntime, h.Meta.RecoveryTime()), down.From+notableDowntime) {
 		aftermath := notableDowntime
 		if slices.Contains(f.Nodes, node) {
 			aftermath = h.Meta.RecoveryTime()
 		}
-		return f.MayRemain() || down.From-aftermath <= verdict.FaultEnd(f)
-	})
+		if f.MayRemain() || down.From-aftermath <= verdict.FaultEnd(*f) {
+			return true
+		}
+	}
+	return false
 }

@@ -1,7 +1,6 @@
 package summary
 
 import (
-	"slices"
 	"sort"
 	"time"
 
@@ -162,19 +161,28 @@ func (g *leaderGaps) trials(r *latency.Recording, phase string) (all []claims.Re
 	return all
 }
 
+// measure adds the leader gaps to the faults. supersededAt takes a fault's index.
+func (g *leaderGaps) measure(faults []Fault, supersededAt func(int) time.Duration) {
+	hindered := history.Forever // when the next fault began that hinders elections
+	for i := len(faults) - 1; i >= 0; i-- {
+		f := &faults[i]
+		f.LeaderGapAtLeast, f.LeaderGap = g.ofFault(faults, i, hindered, supersededAt(i))
+		if hindersElections(f) {
+			hindered = f.Start
+		}
+	}
+}
+
 // ofFault returns the bounds of the longest time without a leader that is the doing of the fault at index i. That is the part of a gap
 // from its start until it was over and another fault hindered an election, or until a later fault struck a leader that was serving.
-func (g *leaderGaps) ofFault(faults []Fault, i int, superseded time.Duration) (atLeast, atMost time.Duration) {
+func (g *leaderGaps) ofFault(faults []Fault, i int, hindered, superseded time.Duration) (atLeast, atMost time.Duration) {
 	f, later := &faults[i], faults[i+1:]
-	own, begunBy := Span{f.Start, superseded}, superseded
+	own, begunBy := Span{f.Start, min(superseded, max(f.End, hindered))}, superseded
 	if len(later) > 0 {
 		begunBy = min(superseded, max(f.End, later[0].Start))
 	}
-	if next := slices.IndexFunc(later, hindersElections); next >= 0 {
-		own.To = min(own.To, max(f.End, later[next].Start))
-	}
 	earlier := sort.Search(len(g.proven), func(i int) bool { return g.proven[i].From >= f.Start })
-	if earlier > 0 && !hindersElections(*f) { // it can't have prolonged a gap that had begun
+	if earlier > 0 && !hindersElections(f) { // it can't have prolonged a gap that had begun
 		own.From = max(own.From, g.endOf(g.proven[earlier-1]))
 	}
 	ownPart := func(gap Span) time.Duration { return min(gap.To, own.To) - max(gap.From, own.From) }
@@ -198,7 +206,7 @@ func (g *leaderGaps) ofFault(faults []Fault, i int, superseded time.Duration) (a
 }
 
 // hindersElections reports whether a fault can take the leader or a voter away.
-func hindersElections(f Fault) bool {
+func hindersElections(f *Fault) bool {
 	return f.TookEffect && f.Does(history.Kills, history.Freezes, history.CutsLinks, history.StallsDisk, history.BreaksDisk, history.Storms)
 }
 

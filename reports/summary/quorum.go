@@ -8,9 +8,9 @@ import (
 )
 
 // longestQuorum returns the length of the longest part of a span in which the faults left a quorum.
-func longestQuorum(h *history.History, span Span) (longest time.Duration) {
+func (t *faultTally) longestQuorum(h *history.History, span Span) (longest time.Duration) {
 	for from := span.From; from < span.To; {
-		lost := quorumLoss(h, from, span.To)
+		lost := t.quorumLoss(h, from, span.To)
 		longest, from = max(longest, min(lost.From, span.To)-from), lost.To
 	}
 	return longest
@@ -18,16 +18,15 @@ func longestQuorum(h *history.History, span Span) (longest time.Duration) {
 
 // quorumLoss returns the first span that begins between two times and in which overlapping faults leave no quorum. If there is none, both
 // of its ends are history.Forever. What members wait for in that span isn't their own recovery.
-func quorumLoss(h *history.History, from, until time.Duration) Span {
+func (t *faultTally) quorumLoss(h *history.History, from, until time.Duration) Span {
 	type outage struct {
 		node   history.NodeID
 		killed bool
 		Span
 	}
 	var outages []outage
-	for i := range h.Faults {
-		f := &h.Faults[i]
-		if f.Start > until || verdict.FaultEnd(*f) <= from || !f.TookEffect || !f.Does(history.Kills, history.Freezes, history.CutsLinks) {
+	for f := range t.all.Between(from, until) {
+		if verdict.FaultEnd(*f) <= from || !f.TookEffect || !f.Does(history.Kills, history.Freezes, history.CutsLinks) {
 			continue
 		}
 		for _, node := range f.Nodes {

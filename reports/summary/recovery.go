@@ -25,6 +25,11 @@ type faultTally struct {
 	absences    []Span                   // the leaderAbsence of each fault
 	outcomes    segmentTally
 
+	// These save a search through all faults for each fault.
+	all        *moments.Index[history.Fault]
+	leaderHits []*history.Fault // that hindered the leader, including the steps of a storm
+	threats    []int            // the indexes of the faults that may have struck a serving leader
+
 	// These are known after finish.
 	gaps          func(within Span) []demand.Gap // between the successes that served returns
 	outages       []demand.Gap
@@ -39,10 +44,17 @@ const (
 )
 
 func newFaultTally(h *history.History) *faultTally {
-	t := &faultTally{loadStart: h.Meta.LoadStart, firstWrites: map[uint64]time.Duration{}}
+	t := &faultTally{loadStart: h.Meta.LoadStart, firstWrites: map[uint64]time.Duration{}, all: verdict.IndexFaults(h)}
 	var begins []time.Duration
 	for i := range h.Faults {
-		if f := &h.Faults[i]; !f.Beside && !f.Storm {
+		f := &h.Faults[i]
+		if hindersLeader(f) {
+			t.leaderHits = append(t.leaderHits, f)
+		}
+		if !f.Beside && !f.Storm {
+			if threatensLeader(f) {
+				t.threats = append(t.threats, len(t.faults))
+			}
 			t.faults, begins = append(t.faults, f), append(begins, t.injection(f)[1:]...)
 			absence := leaderAbsence(h, f)
 			t.absences, begins = append(t.absences, absence), append(begins, absence.From)
@@ -183,13 +195,17 @@ func (t *faultTally) served() *moments.Firsts {
 func (t *faultTally) supersededAt(i int) time.Duration {
 	steps := t.injection(t.faults[i])
 	resumed, ok := t.served().After(steps[len(steps)-1])
-	for _, later := range t.faults[i+1:] {
-		threatens := slices.Contains(later.Nodes, later.LeaderBefore) || later.Does(history.Kills, history.Freezes, history.CutsLinks)
-		if ok && resumed <= later.Start && later.TookEffect && later.LeaderBefore != "" && threatens {
-			return later.Start
-		}
+	first := sort.Search(len(t.threats), func(n int) bool { return t.threats[n] > i && t.faults[t.threats[n]].Start >= resumed })
+	if !ok || first == len(t.threats) {
+		return history.Forever
 	}
-	return history.Forever
+	return t.faults[t.threats[first]].Start
+}
+
+// threatensLeader reports whether a fault hit a known leader, or may have taken its voters away.
+func threatensLeader(f *history.Fault) bool {
+	threatens := slices.Contains(f.Nodes, f.LeaderBefore) || f.Does(history.Kills, history.Freezes, history.CutsLinks)
+	return f.TookEffect && f.LeaderBefore != "" && threatens
 }
 
 func longer(a, b Span) Span {

@@ -2,11 +2,11 @@ package summary
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
@@ -32,7 +32,7 @@ type RetriedWrites struct {
 	AcrossFaults int64 `json:"across_faults"`
 }
 
-func (w *RetriedWrites) add(op *history.Op, faults []history.Fault) {
+func (w *RetriedWrites) add(op *history.Op, faults *moments.Index[history.Fault]) {
 	first := op.Result.FirstUnknown()
 	if first == nil {
 		return
@@ -45,8 +45,11 @@ func (w *RetriedWrites) add(op *history.Op, faults []history.Fault) {
 	if first.Node != op.Answerer() {
 		w.Elsewhere++
 	}
-	if slices.ContainsFunc(faults, func(f history.Fault) bool { return f.TookEffect && verdict.Active(&f, op.Call, op.Return) }) {
-		w.AcrossFaults++
+	for f := range faults.Between(op.Call, op.Return) {
+		if f.TookEffect && verdict.Active(f, op.Call, op.Return) {
+			w.AcrossFaults++
+			break
+		}
 	}
 }
 
@@ -69,7 +72,7 @@ type retryTally struct {
 	writes               RetriedWrites
 }
 
-func (t *retryTally) add(op *history.Op, faults []history.Fault) {
+func (t *retryTally) add(op *history.Op, faults *moments.Index[history.Fault]) {
 	const maxReasons = 1000
 	if op.Result.Said == nil || len(op.Result.Said.Earlier) == 0 {
 		return

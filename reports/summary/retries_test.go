@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -13,7 +14,7 @@ func TestRetriedWritesAreCounted(t *testing.T) {
 	faults := []history.Fault{{Start: 5 * time.Second, Active: 5 * time.Second, Heal: 6 * time.Second, End: 6 * time.Second, TookEffect: true}}
 	add := func(call time.Duration, first history.Attempt, outcome history.Outcome, by history.NodeID) {
 		result := history.Result{Outcome: outcome, By: by, Said: &history.Said{Earlier: []history.Attempt{first}}}
-		counted.add(&history.Op{Node: "n1", Call: call, Return: call + 2*time.Second, Result: result}, faults)
+		counted.add(&history.Op{Node: "n1", Call: call, Return: call + 2*time.Second, Result: result}, verdict.IndexFaults(&history.History{Faults: faults}))
 	}
 	unknown := history.Attempt{Node: "n1", Unknown: true}
 	add(0, history.Attempt{Node: "n1"}, history.OK, "n2")

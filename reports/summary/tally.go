@@ -100,7 +100,7 @@ func (t *Tally) Add(p *history.Piece) {
 			continue
 		}
 		t.yield.add(op)
-		t.retries.add(op, t.stream.Outline.Faults)
+		t.retries.add(op, t.faults.all)
 		t.unfamiliar.add(op)
 		if op = t.joiner.Join(op); op == nil {
 			continue

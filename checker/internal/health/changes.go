@@ -47,9 +47,11 @@ func stuckChange(h *history.History, fault *history.Fault) (asked period, stuck 
 		leaving = nil
 	}
 	gaveUp := fault.Does(history.Removes, history.Migrates) && fault.Failed(history.TimedOut) && asked.to-asked.from >= least
+	if !gaveUp || !h.Meta.Simulated || !h.Meta.Promises(history.TimelyChanges) {
+		return asked, false
+	}
 	alone := !anyDamaged(h, h.Meta.Nodes, fault.End) && undisturbed(h, fault, fault.Start, fault.End)
-	return asked, h.Meta.Simulated && h.Meta.Promises(history.TimelyChanges) && gaveUp && alone &&
-		byMember(h.StatusesBetween(asked.to-least, asked.to)).readyToChange(h.Meta.Nodes, leaving)
+	return asked, alone && byMember(h.StatusesBetween(asked.to-least, asked.to)).readyToChange(h.Meta.Nodes, leaving)
 }
 
 // readyToChange reports whether the members that stay have always had a leader, and one of the targets, if any, has always run. The other targets

@@ -1,12 +1,14 @@
 package health
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 	"github.com/whitewater-kv/whitewater/internal/text/faultnames"
 )
 
@@ -17,14 +19,14 @@ type disturbance struct {
 }
 
 // disturbances are those of each member.
-type disturbances map[history.NodeID][]disturbance
+type disturbances map[history.NodeID]*moments.Index[disturbance]
 
 // longestBackoff limits how long a fault's effect may outlast it. TCP and most clients double the time between attempts to reconnect, so
 // the next attempt can be as far away as the outage was long.
 const longestBackoff = 2 * time.Minute
 
 func disturbancesIn(h *history.History) disturbances {
-	all := disturbances{}
+	all := map[history.NodeID][]disturbance{}
 	for i := range h.Faults {
 		f := &h.Faults[i]
 		parts := []period{{f.Start, verdict.Forever}}
@@ -58,6 +60,15 @@ func disturbancesIn(h *history.History) disturbances {
 			all[node][len(all[node])-1].to = verdict.Forever
 		}
 	}
+	return indexDisturbances(all)
+}
+
+func indexDisturbances(lists map[history.NodeID][]disturbance) disturbances {
+	all := disturbances{}
+	for node, list := range lists {
+		slices.SortStableFunc(list, func(a, b disturbance) int { return cmp.Compare(a.from, b.from) })
+		all[node] = moments.NewIndex(list, func(d *disturbance) (from, to time.Duration) { return d.from, d.to })
+	}
 	return all
 }
 
@@ -82,7 +93,7 @@ func disturbedBy(f *history.Fault, members []history.NodeID) []history.NodeID {
 func (all disturbances) calm(within period, members []history.NodeID, least int) (parts []calmPeriod) {
 	starts := []time.Duration{within.from}
 	for _, node := range members {
-		for _, d := range all[node] {
+		for d := range all[node].Between(within.from, within.to) {
 			if within.from < d.to && d.to < within.to {
 				starts = append(starts, d.to)
 			}
@@ -115,18 +126,15 @@ type calmPeriod struct {
 
 // next returns the first moment from a given one on at which a member is disturbed.
 func (all disturbances) next(node history.NodeID, from time.Duration) time.Duration {
-	next := verdict.Forever
-	for _, d := range all[node] {
-		if d.to > from {
-			next = min(next, max(d.from, from))
-		}
+	for d := range all[node].Between(from+1, verdict.Forever) {
+		return max(d.from, from)
 	}
-	return next
+	return verdict.Forever
 }
 
 // faultyButHeard reports whether a fault struck a member during a period that leaves it able to send messages to the others.
 func (all disturbances) faultyButHeard(node history.NodeID, during period) bool {
-	return slices.ContainsFunc(all[node], func(d disturbance) bool {
+	return slices.ContainsFunc(slices.Collect(all[node].Between(during.from, during.to)), func(d *disturbance) bool {
 		f := d.fault
 		if f == nil || d.to <= during.from || d.from >= during.to {
 			return false

@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/certificate"
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 )
 
 // isolation checks that partitions held. Bytes that wait in a cut link don't prove that, because members may also talk past the links. A
@@ -36,10 +37,11 @@ func newIsolation(h *history.History) *isolation {
 	if h.Meta.Lossy || h.Meta.Planned == 0 { // its writes need no quorum, or another tool has injected the faults
 		return in
 	}
+	faults := verdict.IndexFaults(h)
 	for i := range h.Faults {
 		// Other faults with these effects only have them at times, or for some of their targets.
 		if f := &h.Faults[i]; f.Name == "partition" && f.TookEffect && f.Purpose == "" && f.Does(history.Isolates, history.Splits) {
-			in.all = append(in.all, &partition{f, certainlyCut(h, f), disturbedBy(f, h.Meta.Nodes), map[history.NodeID]int{}})
+			in.all = append(in.all, &partition{f, certainlyCut(h, f, faults), disturbedBy(f, h.Meta.Nodes), map[history.NodeID]int{}})
 		}
 	}
 	slices.SortStableFunc(in.all, func(a, b *partition) int { return cmp.Compare(a.from, b.from) })
@@ -47,10 +49,10 @@ func newIsolation(h *history.History) *isolation {
 }
 
 // certainlyCut returns the part of a partition in which no other fault can have mended one of its links, or changed the quorum.
-func certainlyCut(h *history.History, f *history.Fault) period {
+func certainlyCut(h *history.History, f *history.Fault, faults *moments.Index[history.Fault]) period {
 	cut := period{f.Active + h.Meta.ClockError, f.Heal}
-	for i := range h.Faults {
-		switch other := &h.Faults[i]; {
+	for other := range faults.Between(f.Start, cut.to) {
+		switch {
 		case other.Start > cut.to, other.End < f.Start && !other.MayRemain():
 		case other.MayDo(history.Removes, history.Replaces):
 			cut.to = other.Start

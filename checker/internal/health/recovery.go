@@ -164,7 +164,12 @@ func (last statuses) always(node history.NodeID, is func(history.Status) bool) b
 // checkService judges members that have caught up, and still serve no reads. A client program isn't suspected if it passes on a refusal.
 func checkService(f *check.Findings) {
 	h := f.History
-	unserved := byMember(slices.DeleteFunc(slices.Clone(h.Statuses), func(s history.Status) bool { return s.Unserved == "" }))
+	unserved := statuses{}
+	for _, s := range h.Statuses {
+		if s.Unserved != "" {
+			unserved[s.Node] = append(unserved[s.Node], s)
+		}
+	}
 	maps.DeleteFunc(unserved, func(_ history.NodeID, tries []history.Status) bool {
 		return tries[len(tries)-1].At < h.Meta.FinalStart+h.Meta.RecoveryTime() || !tries[len(tries)-1].Up
 	})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/moments"
 )
 
 // session is a series of successful operations that one client of the load sent to one process of one member.
@@ -21,6 +22,7 @@ type session struct {
 // sessions assigns operations to sessions, in the order of their calls.
 type sessions struct {
 	history *history.History
+	faults  *moments.Index[history.Fault] // of that history, once they are needed
 	open    map[history.Process]map[history.NodeID]*session
 }
 
@@ -39,18 +41,22 @@ func (all *sessions) of(op *history.Op) *session {
 	}
 	s := all.open[op.Process][node]
 	if s == nil || op.Return >= s.until || s.member != op.Result.Header.Member {
-		s = &session{until: nextRestart(all.history, node, op.Call), member: op.Result.Header.Member, keys: map[string]*keyView{}}
+		s = &session{until: all.nextRestart(node, op.Call), member: op.Result.Header.Member, keys: map[string]*keyView{}}
 		all.open[op.Process][node] = s
 	}
 	return s
 }
 
 // nextRestart returns the beginning of the first period in which a member may restart, among those that aren't over at a given time.
-func nextRestart(h *history.History, node history.NodeID, from time.Duration) time.Duration {
-	next := history.Forever
-	for i := range h.Faults {
-		if f := &h.Faults[i]; f.Start < next && verdict.FaultEnd(*f) >= from && mayRestart(f, node) {
+func (all *sessions) nextRestart(node history.NodeID, from time.Duration) time.Duration {
+	h, next := all.history, history.Forever
+	if all.faults == nil {
+		all.faults = verdict.IndexFaults(h)
+	}
+	for f := range all.faults.Between(from, history.Forever) {
+		if verdict.FaultEnd(*f) >= from && mayRestart(f, node) {
 			next = f.Start
+			break
 		}
 	}
 	for i := range h.Evidence {

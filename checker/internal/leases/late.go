@@ -71,7 +71,10 @@ func (t *tenancy) judgeLate(op *history.Op, kv *history.KV) {
 	if t.History.Meta.Simulated {
 		grace = simulatedGrace
 	}
-	if l == nil || l.late || op.Call < l.attempted+grace {
+	if l == nil || l.late || l.grant == nil {
+		return
+	}
+	if earliest := l.attempted + time.Duration(l.grant.Result.TTL)*time.Second; op.Call < earliest+grace { // most reads need no look at the faults
 		return
 	}
 	due, bounded := t.expiresBy(l, op.Return)

@@ -1,4 +1,4 @@
-// Package moments answers questions about when operations returned, while they pass in the order of their calls.
+// Package moments answers questions about when things happened in a history, without a search through all of it.
 package moments
 
 import (
