@@ -25,10 +25,10 @@ func (r *Recording) Flow(op, phase string) Flow {
 	f := Flow{Seconds: r.Seconds(phase, true)}
 	sent, errors := map[int]float64{}, map[int]float64{}
 	every := Filter{Op: op, Phase: phase, Outcomes: Every, FullOnly: true}
-	took := NewHistogram() // in the first quarter, before queues have had much time to grow
+	var early []*Slice // in the first quarter, before queues have had much time to grow
 	for s := range r.chosen(every) {
 		if len(f.Seconds) > 0 && s.Second <= f.Seconds[len(f.Seconds)/4] && s.Outcome != history.Fail {
-			took.mergeSlice(s, Send)
+			early = append(early, s)
 		}
 		sent[s.Second] += float64(s.Count)
 		if s.Outcome != history.OK {
@@ -40,6 +40,7 @@ func (r *Recording) Flow(op, phase string) Flow {
 		f.Answered = append(f.Answered, float64(r.Answered(op, second)))
 		f.Errors = append(f.Errors, errors[second])
 	}
+	took := histogramOf(early, Send)
 	// The number in flight follows Little's law, and is Poisson-distributed at worst. This is three standard deviations of a difference.
 	f.Noise = 1 + 3*math.Sqrt(2*r.Rate(op, phase)*took.Mean().Seconds())
 	// In an overloaded store, only the fastest answer shows how long the first ones took.

@@ -17,7 +17,7 @@ var scales = [][]time.Duration{{10, 15, 20, 30, 50, 70}, {10, 20, 50}, {10, 30},
 // Bins divides the durations of answered operations into at most so many bins, which must be two or more.
 // The scale is logarithmic, and as fine as it can be while it shows most of the durations. The outer bins take the rest.
 func (h *Histogram) Bins(most int) []Bin {
-	h = &Histogram{dense: h.onlyAnswered()}
+	h = &Histogram{all: h.onlyAnswered()}
 	if h.Count() == 0 {
 		return nil
 	}
@@ -35,9 +35,9 @@ func (h *Histogram) Bins(most int) []Bin {
 	if len(limits) > most {
 		bins[most-1].UpTo = 0
 	}
-	for _, bar := range h.dense.Distribution() {
-		at, _ := slices.BinarySearch(limits, time.Duration(bar.From))
-		bins[min(at, len(bins)-1)].Count += bar.Count
+	for from, count := range h.all.ForEachBucket {
+		at, _ := slices.BinarySearch(limits, time.Duration(from))
+		bins[min(at, len(bins)-1)].Count += count
 	}
 	return bins
 }

@@ -9,12 +9,16 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"github.com/whitewater-kv/whitewater/history"
 )
 
 // WriteCurve writes a histogram as HdrHistogram's percentile distribution (.hgrm), in milliseconds.
 func WriteCurve(w io.Writer, h *Histogram) error {
-	_, err := h.dense.PercentilesPrint(w, 5, float64(time.Millisecond))
+	dense := hdrhistogram.New(lowest, highest, digits)
+	h.all.MergeInto(dense)
+	_, err := dense.PercentilesPrint(w, 5, float64(time.Millisecond))
 	return err
 }
 

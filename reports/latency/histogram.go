@@ -17,25 +17,26 @@ const (
 	digits  = 3
 )
 
-// Histogram is a distribution of durations, exact to three digits. It is not safe for concurrent use.
+// Histogram is a distribution of durations, exact to three digits. It is not safe for concurrent use. Its time and memory
+// only depend on the buckets that aren't empty, because reports and comparisons make thousands of histograms.
 //
 // Some of the durations may be those of operations that were never answered: they took at least as long as their client
 // waited. A quantile that such operations reach is a lower bound, see Exact.
 type Histogram struct {
-	dense    *hdrhistogram.Histogram
-	answered *hdrhistogram.Histogram // without the unanswered; nil: there are none, and dense has them all
-	Clipped  int64                   // durations beyond a century, recorded as a century
+	all      *hdrhistogram.PackedHistogram
+	answered *hdrhistogram.PackedHistogram // without the unanswered; nil = there are none
+	Clipped  int64                         // durations beyond a century, recorded as a century
 }
 
 // NewHistogram makes an empty one.
 func NewHistogram() *Histogram {
-	return &Histogram{dense: hdrhistogram.New(lowest, highest, digits)}
+	return &Histogram{all: hdrhistogram.NewPacked(lowest, highest, digits)}
 }
 
 // Record adds a duration. One beyond the range is recorded at its limit and counted in Clipped; a negative one is zero.
 func (h *Histogram) Record(d time.Duration) {
 	ns, over := inRange(d)
-	if h.dense.RecordValue(ns) != nil || over {
+	if h.all.RecordValue(ns) != nil || over {
 		h.Clipped++
 	}
 	if h.answered != nil {
@@ -50,7 +51,7 @@ func (h *Histogram) RecordUnanswered(waited time.Duration, count int64) {
 	}
 	h.separate()
 	ns, over := inRange(waited)
-	if h.dense.RecordValues(ns, count) != nil || over {
+	if h.all.RecordValues(ns, count) != nil || over {
 		h.Clipped += count
 	}
 }
@@ -67,7 +68,7 @@ func (h *Histogram) RecordOutcome(took time.Duration, outcome history.Outcome) {
 // separate begins to keep the answered operations apart.
 func (h *Histogram) separate() {
 	if h.answered == nil {
-		h.answered = h.dense.Clone()
+		h.answered = h.all.Clone()
 	}
 }
 
@@ -81,31 +82,31 @@ func (h *Histogram) Merge(from *Histogram) {
 	if from.answered != nil {
 		h.separate()
 	}
-	h.dense.Merge(from.dense)
+	h.all.Merge(from.all)
 	if h.answered != nil {
 		h.answered.Merge(from.onlyAnswered())
 	}
 	h.Clipped += from.Clipped
 }
 
-func (h *Histogram) onlyAnswered() *hdrhistogram.Histogram {
+func (h *Histogram) onlyAnswered() *hdrhistogram.PackedHistogram {
 	if h.answered != nil {
 		return h.answered
 	}
-	return h.dense
+	return h.all
 }
 
 // Count is the number of durations recorded.
-func (h *Histogram) Count() int64 { return h.dense.TotalCount() }
+func (h *Histogram) Count() int64 { return h.all.TotalCount() }
 
 // Unanswered is how many of them are waits that no answer ended.
 func (h *Histogram) Unanswered() int64 { return h.Count() - h.onlyAnswered().TotalCount() }
 
 // Quantile is the duration at a quantile from 0 to 1, and zero if there is none.
-func (h *Histogram) Quantile(q float64) time.Duration { return quantile(h.dense, q) }
+func (h *Histogram) Quantile(q float64) time.Duration { return quantile(h.all, q) }
 
 // quantile goes by the nearest rank, as claims do. HdrHistogram would round the rank, and so leave out the slowest of a small tail.
-func quantile(of *hdrhistogram.Histogram, q float64) time.Duration {
+func quantile(of *hdrhistogram.PackedHistogram, q float64) time.Duration {
 	count := float64(max(1, of.TotalCount()))
 	return time.Duration(of.ValueAtPercentile(100 * nearestRank(q, count) / count))
 }
@@ -142,7 +143,7 @@ func (h *Histogram) Max() time.Duration {
 	if h.Count() == 0 {
 		return 0
 	}
-	return time.Duration(h.dense.Max())
+	return time.Duration(h.all.Max())
 }
 
 // Mean is the average.
@@ -150,8 +151,8 @@ func (h *Histogram) Mean() time.Duration {
 	if h.Count() == 0 {
 		return 0
 	}
-	return time.Duration(h.dense.Mean())
+	return time.Duration(h.all.Mean())
 }
 
 // StdDev is the standard deviation.
-func (h *Histogram) StdDev() time.Duration { return time.Duration(h.dense.StdDev()) }
+func (h *Histogram) StdDev() time.Duration { return time.Duration(h.all.StdDev()) }

@@ -144,11 +144,7 @@ func (f Filter) Match(s *Slice) bool {
 
 // Total is the histogram of everything that a filter chooses, read from one face.
 func (r *Recording) Total(f Filter, face Face) *Histogram {
-	total := NewHistogram()
-	for s := range r.chosen(f) {
-		total.mergeSlice(s, face)
-	}
-	return total
+	return histogramOf(slices.Collect(r.chosen(f)), face)
 }
 
 // chosen are slices that add up to what a filter chooses.
@@ -359,16 +355,25 @@ func (s Slice) rank() int {
 	return 0
 }
 
-// mergeSlice adds a slice's durations, read from one face.
-func (h *Histogram) mergeSlice(s *Slice, face Face) {
-	if s.faces[face] == "" {
-		return
+// histogramOf returns the durations of some slices, read from one face.
+func histogramOf(chosen []*Slice, face Face) *Histogram {
+	h := NewHistogram()
+	Buckets(chosen, face, func(ns, count int64) { _ = h.all.RecordValues(ns, count) }) // the range is the same
+	var answered []*Slice
+	unanswered := false
+	for _, s := range chosen {
+		switch {
+		case s.faces[face] == "":
+			continue
+		case s.Outcome == history.Unknown:
+			unanswered = true
+		default:
+			answered = append(answered, s)
+		}
+		h.Clipped += s.Clipped
 	}
-	if s.Outcome == history.Unknown {
-		h.separate()
-	} else if h.answered != nil {
-		s.faces[face].addTo(h.answered)
+	if unanswered {
+		h.answered = histogramOf(answered, face).all
 	}
-	s.faces[face].addTo(h.dense)
-	h.Clipped += s.Clipped
+	return h
 }

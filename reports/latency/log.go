@@ -145,7 +145,7 @@ func ReadLog(r io.Reader) (map[string]*Histogram, error) {
 		if byTag[string(name)] == nil {
 			byTag[string(name)] = NewHistogram()
 		}
-		next.MergeInto(byTag[string(name)].dense)
+		byTag[string(name)].all.Merge(next)
 	}
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("read histogram log: %w", err)

@@ -23,12 +23,13 @@ func (r *Recording) LowerBounds(face Face, quantiles ...float64) [][]bool {
 		if !slices.ContainsFunc(step, func(s Slice) bool { return s.Outcome == history.Unknown }) {
 			continue
 		}
-		h := NewHistogram()
+		var waited []*Slice
 		for i := range step {
 			if step[i].Outcome != history.Fail {
-				h.mergeSlice(&step[i], face)
+				waited = append(waited, &step[i])
 			}
 		}
+		h := histogramOf(waited, face)
 		for i, q := range quantiles {
 			inexact := !h.Exact(q)
 			for second := first; second < min(first+r.Step, len(r.Ended)); second++ {

@@ -5,8 +5,6 @@ import (
 	"math/bits"
 	"sync"
 	"time"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
 // bucket is the number of one of a Histogram's buckets. The first 2048 are 512 ns wide, and after each further 1024 the width doubles.
@@ -60,12 +58,6 @@ func (p packed) next() (n uint64, rest packed) {
 		if n |= uint64(p[i]&0x7f) << (7 * i); p[i] < 0x80 {
 			return n, p[i+1:]
 		}
-	}
-}
-
-func (p packed) addTo(h *hdrhistogram.Histogram) {
-	for b, count := range p.all {
-		_ = h.RecordValues(b.value(), count) // the range is the same
 	}
 }
 
