@@ -14,11 +14,11 @@ import (
 // searchRetired searches the wanted keys of a long history, and those that requests join with them. It takes a few keys at a time, as the
 // load retires them: one pass finds the last operation on each key, and a second collects a key's operations up to there.
 func (l *linear) searchRetired(ctx context.Context, wanted func(key string) bool) {
-	r := &retiring{groups: map[string]*keyGroup{}}
+	r := &retiring{groups: map[string]*keyGroup{}, quiet: certificate.NewRanges()}
 	if !l.read(ctx, l.stream.EachOp(ctx, r.learn)) {
 		return
 	}
-	if r.tangled {
+	if r.tangled || len(r.ranges) > 0 && r.quiet.AnyRetracted() {
 		l.streamed = 0
 		if h, err := verdict.Whole(ctx, l.stream, l.lim); l.read(ctx, err) {
 			l.searchIn(ctx, h)
@@ -57,8 +57,9 @@ type retiring struct {
 	groups  map[string]*keyGroup // by key
 	tangled bool                 // ranges or leases join keys that their requests don't name
 	retired []*history.Op        // on keys that the load is done with, and not searched yet
-	ranges  []*history.Op        // final ones, which are about any key
-	rest    []*history.Op        // final reads of keys that the load didn't use
+	ranges  []*history.Op        // final or separable ones, which are about any key
+	quiet   *certificate.Ranges
+	rest    []*history.Op // final reads of keys that the load didn't use
 }
 
 // keyGroup is keys that requests name together.
@@ -95,8 +96,16 @@ func (r *retiring) groupOf(op *history.Op) (group *keyGroup) {
 	return group
 }
 
+// maxRanges limits the separable ranges that are searched with each batch of keys. With more, the whole history is searched at once.
+const maxRanges = 64
+
 func (r *retiring) learn(op *history.Op) {
+	separable := r.quiet.Add(op)
 	if isFinalRead(op) {
+		return
+	}
+	if separable && len(r.ranges) < maxRanges {
+		r.ranges = append(r.ranges, op)
 		return
 	}
 	for sub := range model.Requests(&op.Request) {

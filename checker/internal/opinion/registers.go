@@ -24,7 +24,9 @@ type Registers struct {
 	keys   map[string]*register
 	ranges map[keyRange]bool // that requests have covered; true = one may have changed keys
 	finals []finalRange
-	below  uint64 // keys are kept if their checksums are lower
+	quiet  *certificate.Ranges
+	apart  []*history.Op // ranges that are among the finals as long as nothing turns out to overlap them
+	below  uint64        // keys are kept if their checksums are lower
 	bytes  int
 	steps  int // that are kept
 
@@ -43,7 +45,7 @@ type register struct {
 
 type keyRange struct{ key, end string }
 
-// finalRange is a range that was read after the last write. It says the same as a single read of each key that it covers.
+// finalRange is a range that was read after the last write, or that overlaps none. It says the same as a single read of each key that it covers.
 type finalRange struct {
 	keyRange
 	read step
@@ -87,6 +89,7 @@ func Gather(rules certificate.Rules, ops int, budget Budget) *Registers {
 	return &Registers{
 		rules: rules, budget: budget, expected: ops, below: allKeys, seed: maphash.MakeSeed(),
 		labels: map[value]string{absent: "absent", impossible: "a contradiction"}, keys: map[string]*register{}, ranges: map[keyRange]bool{},
+		quiet: certificate.NewRanges(),
 	}
 }
 
@@ -97,11 +100,15 @@ func (r *Registers) Add(op *history.Op) {
 	r.historyBytes += opBytes + len(req.Value)
 	verdict.EachRead(res, func(kv *history.KV) { r.historyBytes += pairBytes + len(kv.Value) })
 	s := step{call: op.Call, back: op.Return, process: int32(op.Process), maybe: res.Outcome == history.Unknown}
+	separable := r.quiet.Add(op)
 	switch {
 	case isRegisterRequest(req) && !r.keeps(req.Key):
 	case !r.rules.Judged(op):
 		certificate.Named(req, func(key string) { r.of(key) }) // final ranges must not show it
 	case req.Kind == history.Range && op.Stage == history.Final && isPlain(req):
+		r.addFinal(op, s)
+	case separable && len(r.apart) < mostApart && !slices.ContainsFunc(res.KVs, r.isUnnamed):
+		r.apart = append(r.apart, op)
 		r.addFinal(op, s)
 	case isRegisterRequest(req):
 		r.describe(op, &s)
@@ -119,6 +126,12 @@ func (r *Registers) Add(op *history.Op) {
 		r.halve()
 	}
 }
+
+// mostApart limits the ranges before the final reads that become single reads, because each takes a pass over all steps.
+const mostApart = 64
+
+// isUnnamed reports whether no request has named a pair's key so far. One that does so later would miss this read.
+func (r *Registers) isUnnamed(kv history.KV) bool { return r.keys[kv.Key] == nil && r.keeps(kv.Key) }
 
 // willOutgrowBudget reports whether some keys will have to be given up, which is cheaper before their steps are gathered.
 func (r *Registers) willOutgrowBudget() bool {
@@ -299,6 +312,11 @@ func (r *Registers) halve() {
 
 // finish applies the ranges to their keys. It returns the keys whose steps are complete, in order.
 func (r *Registers) finish() []string {
+	for _, op := range r.apart {
+		if r.quiet.Retracted(op) {
+			r.join(&op.Request)
+		}
+	}
 	maps.DeleteFunc(r.keys, func(key string, _ *register) bool { return r.rules.Exempt(key) })
 	keys := slices.Sorted(maps.Keys(r.keys))
 	for covered, writes := range r.ranges {

@@ -18,7 +18,13 @@ type Checker struct {
 	keys   map[string]slot
 	behind []*register // those with steps that haven't been replayed
 	spare  []*register
-	sorted []string // the keys, once a final range read has needed them
+
+	ranges      *certificate.Ranges
+	ranged      bool            // a range was taken as a read of each key
+	unconfirmed bool            // one of those wasn't final, so a later operation may overlap it
+	sorted      []string        // the keys, from then on
+	added       bool            // some of them aren't in their places yet
+	foreign     map[string]bool // keys that a range has shown, and that no request had named
 
 	steps           int
 	failures        []Failure
@@ -54,7 +60,8 @@ const maxFailures = 64
 
 // New returns a checker for a store that starts empty. The rules must have learned from each operation before it is added.
 func New(rules certificate.Rules) *Checker {
-	return &Checker{translator: newTranslator(rules), keys: map[string]slot{}, tooHard: map[string]bool{}, lastReturn: beginning, lastBatch: beginning}
+	return &Checker{translator: newTranslator(rules), keys: map[string]slot{}, tooHard: map[string]bool{}, lastReturn: beginning, lastBatch: beginning,
+		ranges: certificate.NewRanges(), foreign: map[string]bool{}}
 }
 
 // Retry returns a checker for another pass over the same history. For the keys that were too hard, it assumes that all but the latest
@@ -70,6 +77,11 @@ func (c *Checker) Add(op *history.Op) {
 	if c.tangled {
 		return
 	}
+	separable := c.ranges.Add(op)
+	if c.unconfirmed && c.ranges.AnyRetracted() {
+		c.tangle()
+		return
+	}
 	if !c.rules.Judged(op) {
 		certificate.Named(&op.Request, c.claim)
 		return
@@ -80,7 +92,10 @@ func (c *Checker) Add(op *history.Op) {
 	case isSingle(req):
 		c.enqueue(req.Key, c.stepOf(op, req, &op.Result))
 	case req.Kind == history.Range && op.Stage == history.Final && isPlain(req):
-		c.addFinalRange(op)
+		c.addRange(op)
+	case separable:
+		c.unconfirmed = true
+		c.addRange(op)
 	case isBatch(op) && op.Call > c.lastBatch:
 		c.addBatch(op)
 	default:
@@ -89,14 +104,23 @@ func (c *Checker) Add(op *history.Op) {
 	c.lastReturn = max(c.lastReturn, verdict.Over(op))
 }
 
-// claim notes a key that only an operation without a step names, such as a failed put. A final range must not show a value for it.
+// claim notes a key that only an operation without a step names, such as a failed put. A range must not show a value for it.
 func (c *Checker) claim(key string) {
 	switch _, known := c.keys[key]; {
 	case known, c.rules.Exempt(key):
-	case c.sorted != nil:
+	case c.foreign[key]:
 		c.skipKey(key)
 	default:
 		c.keys[strings.Clone(key)] = slot{value: absent}
+		c.list(key)
+	}
+}
+
+// list notes a key that a request has named for the first time. An earlier range that didn't show the key needs no step for it,
+// because the key was absent when that range was called.
+func (c *Checker) list(key string) {
+	if c.ranged {
+		c.sorted, c.added = append(c.sorted, strings.Clone(key)), true
 	}
 }
 
@@ -113,13 +137,21 @@ func (c *Checker) addBatch(op *history.Op) {
 	}
 }
 
-// addFinalRange adds a range read after the last write, which says the same as a single read of each key that it covers.
-func (c *Checker) addFinalRange(op *history.Op) {
-	if c.sorted == nil {
+// addRange adds a range read that says the same as a single read of each key that it covers.
+func (c *Checker) addRange(op *history.Op) {
+	if !c.ranged {
 		c.sorted = slices.Sorted(maps.Keys(c.keys))
+	} else if c.added {
+		slices.Sort(c.sorted)
+	}
+	c.ranged, c.added = true, false
+	for _, kv := range op.Result.KVs {
+		if _, known := c.keys[kv.Key]; !known {
+			c.foreign[strings.Clone(kv.Key)] = true
+		}
 	}
 	shown, covered := op.Result.KVs, model.Within(c.sorted, op.Request.Key, op.Request.End)
-	if !isWellFormedRange(op) {
+	if !certificate.IsWellFormedRange(op) {
 		for _, key := range covered {
 			c.skipKey(key)
 		}
@@ -146,12 +178,13 @@ func (c *Checker) skip(req *history.Request) {
 	certificate.Named(req, c.skipKey)
 	hasRange := func(compare history.Compare) bool { return compare.End != "" }
 	for sub := range model.Requests(req) {
-		c.tangled = c.tangled || sub.End != "" || slices.ContainsFunc(sub.If, hasRange)
-	}
-	if c.tangled {
-		c.keys, c.behind = nil, nil
+		if sub.End != "" || slices.ContainsFunc(sub.If, hasRange) {
+			c.tangle()
+		}
 	}
 }
+
+func (c *Checker) tangle() { c.tangled, c.keys, c.behind = true, nil, nil }
 
 func (c *Checker) skipKey(key string) {
 	at, known := c.keys[key]
@@ -170,11 +203,12 @@ func (c *Checker) enqueue(key string, s step) {
 	switch {
 	case !known && c.rules.Exempt(key):
 		return
-	case !known && c.sorted != nil: // a final range may have covered it
+	case !known && c.foreign[key]:
 		c.skipKey(key)
 		return
 	case !known:
 		at.value = absent
+		c.list(key)
 	case at.value == unknown:
 		return
 	}
@@ -229,7 +263,7 @@ func (c *Checker) fail(r *register, suspects []*history.Op, until time.Duration)
 	c.keys[r.key] = slot{value: unknown}
 	c.failed++
 	if len(c.failures) < maxFailures {
-		certain := !r.incomplete && !c.overlapped && c.sorted == nil
+		certain := !r.incomplete && !c.overlapped && !c.ranged
 		c.failures = append(c.failures, Failure{Key: r.key, Suspects: suspects, Until: until, Certain: certain})
 	}
 }

@@ -58,21 +58,6 @@ func isBatch(op *history.Op) bool {
 	return len(keys) == len(req.Then) && (len(res.Responses) == 0 || len(res.Responses) == len(keys))
 }
 
-// isWellFormedRange reports whether the response to a range read agrees with itself and with its request.
-func isWellFormedRange(op *history.Op) bool {
-	req, res := &op.Request, &op.Result
-	for i, kv := range res.KVs {
-		if !req.Covers(kv.Key) || i > 0 && res.KVs[i-1].Key >= kv.Key {
-			return false
-		}
-	}
-	shown := int64(len(res.KVs))
-	if res.More {
-		return shown == req.Limit && shown > 0 && (res.Count == 0 || res.Count > shown)
-	}
-	return (res.Count == 0 || res.Count == shown) && (req.Limit == 0 || shown <= req.Limit)
-}
-
 // stepOf returns the step for an operation's request, or for a put in its transaction.
 func (t *translator) stepOf(op *history.Op, req *history.Request, res *history.Result) step {
 	s := step{id: op.ID, call: op.Call, end: verdict.Over(op)}

@@ -15,6 +15,7 @@ import (
 func Split(h *history.History, rules certificate.Rules) []*Part {
 	s := &splitting{h: h, rules: rules, store: &store{showsPrev: rules.ShowsPrev}, parent: map[string]string{}, leases: map[int64]*leaseUse{}, of: map[string]*Part{}}
 	s.name()
+	s.findSeparable()
 	s.join()
 	parts := s.parts()
 	appends := ReadAppends(h)
@@ -38,6 +39,8 @@ type splitting struct {
 	parent map[string]string // of the union of keys
 	leases map[int64]*leaseUse
 	of     map[string]*Part // by key
+
+	separable map[int]bool // the ranges that say the same as single reads of their keys, by index
 }
 
 // leaseUse is what is known of a lease.
@@ -89,7 +92,7 @@ func (s *splitting) join() {
 		if !judged(&s.rules, op) {
 			continue
 		}
-		if !final(op) {
+		if !s.separable[i] {
 			s.unite(about(s.keys, &op.Request))
 		}
 		for sub := range model.Requests(&op.Request) {
@@ -105,10 +108,25 @@ func (s *splitting) join() {
 	}
 }
 
-// final reports whether the operation is a range at the end, when there are no more writes. Then it says the same as single reads of its
-// keys.
-func final(op *history.Op) bool {
-	return op.Stage == history.Final && op.Request.Kind == history.Range
+// findSeparable finds the ranges that needn't join their keys. The final ones are among them, because the load has ended by then.
+func (s *splitting) findSeparable() {
+	s.separable = map[int]bool{}
+	ranges := certificate.NewRanges()
+	var candidates []int
+	for i := range s.h.Ops {
+		op := &s.h.Ops[i]
+		if ranges.Add(op) {
+			candidates = append(candidates, i)
+		}
+		if op.Stage == history.Final && op.Request.Kind == history.Range {
+			s.separable[i] = true
+		}
+	}
+	for _, i := range candidates {
+		if !ranges.Retracted(&s.h.Ops[i]) {
+			s.separable[i] = true
+		}
+	}
 }
 
 // about lists those of some keys that a request names, compares, or covers.
@@ -152,7 +170,7 @@ func (s *splitting) parts() (parts []*Part) {
 	return parts
 }
 
-// file adds an operation to its component, or, of a range at the end, to several.
+// file adds an operation to its component, or a separable range to several.
 func (s *splitting) file(i int, appends Appends) {
 	op := &s.h.Ops[i]
 	if !s.rules.Judged(op) {
@@ -168,19 +186,33 @@ func (s *splitting) file(i int, appends Appends) {
 	}
 	o := fresh(op, i)
 	o.Request, o.Result = appends.rewritten(o.Request, o.Result, s.rules.ShowsPrev)
-	if !final(op) {
+	if !s.separable[i] {
 		s.of[keys[0]].add(o)
 		return
 	}
-	parts := map[*Part]bool{}
+	parts, ordered := map[*Part]bool{}, certificate.IsWellFormedRange(op) && op.Request.Limit == 0
 	for _, key := range keys {
 		if p := s.of[key]; !parts[p] {
 			parts[p] = true
 			vague := p.Vague
-			p.add(o)
+			own := o
+			if ordered {
+				own.Result = narrowed(o.Result, p.Keys)
+			}
+			p.add(own)
 			p.Vague = vague // what a count or a limit hides of other keys doesn't matter here
 		}
 	}
+}
+
+// narrowed returns the sorted response of a range without the pairs before and after some keys. Otherwise, each of a thousand parts
+// would copy a thousand pairs.
+func narrowed(res *history.Result, keys []string) *history.Result {
+	first := sort.Search(len(res.KVs), func(i int) bool { return res.KVs[i].Key >= keys[0] })
+	end := sort.Search(len(res.KVs), func(i int) bool { return res.KVs[i].Key > keys[len(keys)-1] })
+	some := *res
+	some.KVs = res.KVs[first:end]
+	return &some
 }
 
 // fresh is the operation as it was recorded, without its revisions.
