@@ -109,6 +109,7 @@ import "embed"
 //go:embed internal/records/moments/*[^t].go
 //go:embed internal/records/optext/optext.go
 //go:embed internal/records/problems/*[^t].go
+//go:embed internal/records/spool/*[^t].go
 //go:embed internal/records/traffic/*[^t].go
 //go:embed internal/reporting/bounds/*[^t].go
 //go:embed internal/reporting/cause/*[^t].go internal/reporting/cause/text.go

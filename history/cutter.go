@@ -142,7 +142,7 @@ func (c *cutter) splitLog(text []byte) (at int, start []byte) {
 	}
 	_, wal, _ := bytes.Cut(text, []byte(`"wal":{`))
 	numbers, entries, found := bytes.Cut(wal, []byte(`"States":`))
-	i := bytes.LastIndex(entries, []byte(`},{"index":`))
+	i := lastIndex(entries, []byte(`},{"index":`))
 	if !found || i < 0 || !bytes.Contains(entries[:i], []byte(`"Entries":[`)) {
 		return 0, nil
 	}
@@ -151,6 +151,17 @@ func (c *cutter) splitLog(text []byte) (at int, start []byte) {
 		return 0, nil
 	}
 	return i + len(text) - len(entries) + len("},"), fmt.Appendf(nil, `{"type":"log","evidence":{"wal":{%s"States":null,"Entries":[`, numbers)
+}
+
+// lastIndex is bytes.LastIndex, which would take ten times as long to cross an entry with a large value.
+func lastIndex(text, wanted []byte) int {
+	for last := -1; ; {
+		next := bytes.Index(text[last+1:], wanted)
+		if next < 0 {
+			return last
+		}
+		last += 1 + next
+	}
 }
 
 // hasList reports whether a list follows one of some names. Brackets are much rarer in a log than the quotes that names begin with.

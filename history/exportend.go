@@ -1,9 +1,6 @@
 package history
 
-import (
-	"errors"
-	"strings"
-)
+import "errors"
 
 // An export isn't in the order of events, so a part of it can look like a violation. Each export therefore announces that its last line
 // will mark its end, in a way that older releases pass over.
@@ -26,9 +23,4 @@ func (m *Meta) checkExport() error {
 		return errCutExport
 	}
 	return nil
-}
-
-// isCutExport reports whether a history's text is the beginning of an export.
-func isCutExport(text string) bool {
-	return strings.HasPrefix(text, ExportStart) && !strings.Contains(text, "\n"+ExportEnd)
 }

@@ -142,13 +142,11 @@ func (s *scanner) state(h *History) {
 	w.States = append(w.States, withOptions(s, HardState{}, stateFields))
 }
 
-func (s *scanner) entry(h *History) {
-	w := s.log(h)
-	var x Entry
+func (s *scanner) entry() (x Entry) {
 	readOptions(s, &x, entryFields)
 	if !s.done() {
 		x.Request = &Request{}
 		s.request(x.Request)
 	}
-	w.Entries = append(w.Entries, x)
+	return x
 }

@@ -11,7 +11,7 @@ func (t *text) watch(w Watch) {
 	writeOptions(t, &w, watchFields)
 }
 
-func (s *scanner) watch(h *History) {
+func (s *scanner) watch() Watch {
 	w := Watch{ID: int(s.number("the watch's number")), Resumes: -1}
 	w.Node = NodeID(s.word("a node"))
 	s.expect("[")
@@ -19,7 +19,7 @@ func (s *scanner) watch(h *History) {
 	w.Closed = s.duration("the time of closing")
 	s.expect("]")
 	w.Purpose = s.word("the watch's purpose (observer, replay, load)")
-	h.Watches = append(h.Watches, withOptions(s, w, watchFields))
+	return withOptions(s, w, watchFields)
 }
 
 // response writes: response 1 [5ms] rev=7 put (x 1 mod=7) delete (y "" mod=7) prev (y 3 mod=2).
@@ -41,9 +41,9 @@ func (t *text) response(watch int, r WatchResponse) {
 	}
 }
 
-func (s *scanner) response(h *History) {
-	id := int(s.number("the watch's number"))
-	r := WatchResponse{At: s.moment()}
+func (s *scanner) response() (watch int, r WatchResponse) {
+	watch = int(s.number("the watch's number"))
+	r.At = s.moment()
 	readOptions(s, &r, responseFields)
 	for !s.done() {
 		e := Event{Delete: s.keyword("delete")}
@@ -56,11 +56,5 @@ func (s *scanner) response(h *History) {
 		}
 		r.Events = append(r.Events, e)
 	}
-	for i := range h.Watches {
-		if h.Watches[i].ID == id {
-			h.Watches[i].Responses = append(h.Watches[i].Responses, r)
-			return
-		}
-	}
-	s.fail("a response to watch %d, which no line above opens", id)
+	return watch, r
 }

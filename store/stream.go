@@ -10,14 +10,18 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/spool"
 	"github.com/whitewater-kv/whitewater/internal/text/padding"
 )
 
 // shortHistory is the size of the lines up to which a history is simply read whole. It takes about three times as much memory.
 const shortHistory = 24 << 20
 
+// shortText is the same for the text form, which is more compact.
+const shortText = 4 << 20
+
 // Stream opens the history to be read in pieces, so that it needn't fit in memory. It is the same history that History returns. One that is
-// short, or written as text, is read whole.
+// short is read whole.
 func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 	f, size, err := r.openHistory()
 	if err != nil {
@@ -29,7 +33,14 @@ func (r *Run) Stream(ctx context.Context) (*history.Stream, error) {
 	if written == packed {
 		unpacked = file.index(f)
 	}
-	if written == text || unpacked <= shortHistory {
+	if written == text && size > shortText {
+		s, err := spool.Open(ctx, f, spool.ShortBytes)
+		if err != nil {
+			return nil, file.failed(err)
+		}
+		return s, nil
+	}
+	if unpacked <= shortHistory {
 		h, err := r.History()
 		if err != nil {
 			return nil, err

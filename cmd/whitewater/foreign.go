@@ -23,6 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/records/spool"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/plaintext"
@@ -121,7 +122,7 @@ func (a *app) foreign(args []string, flags *foreignFlags) (*history.Stream, erro
 	in := bufio.NewReaderSize(file, 64<<10)
 	start, _ := in.Peek(in.Size())
 	if ours := isOurs(start) || file.damaged(); ours && needsDecoding(name, start) {
-		return decoded(name)
+		return decoded(flags.cmd.Context(), name)
 	} else if ours {
 		return nil, nil // package store reads it, or reports the damage
 	}
@@ -224,36 +225,20 @@ func needsDecoding(name string, start []byte) bool {
 	return strings.HasSuffix(name, ".zst") && textStart.Match(text)
 }
 
-// decoded reads a history for which needsDecoding is true into memory.
-func decoded(name string) (*history.Stream, error) {
+// decoded reads a history for which needsDecoding is true.
+func decoded(ctx context.Context, name string) (*history.Stream, error) {
 	f, err := store.Unpacked(name)
 	if err != nil {
 		return nil, environment(err)
 	}
 	defer f.Close()
-	h, err := readOurs(bufio.NewReader(plaintext.NewReader(f)))
-	if err != nil {
+	s, err := spool.Open(ctx, f, spool.ShortBytes)
+	if _, machine := errors.AsType[*fs.PathError](err); machine {
+		return nil, environment(fmt.Errorf("read %s: %w", name, err))
+	} else if err != nil {
 		return nil, usagef("read %s: %w", name, err)
 	}
-	return h.Stream(), nil
-}
-
-// readOurs reads JSON lines or text.
-func readOurs(in *bufio.Reader) (*history.History, error) {
-	if start, _ := in.Peek(in.Size()); isJournal(start) { // an error comes again with the first line
-		return history.ReadJSONL(in)
-	}
-	text, err := io.ReadAll(in)
-	if err == nil {
-		err = plaintext.Check(text)
-	}
-	switch {
-	case err != nil:
-		return nil, err
-	case bytes.HasPrefix(history.AfterComments(text), []byte("{")):
-		return history.ReadJSONL(bytes.NewReader(text))
-	}
-	return history.ParseHistory(string(text))
+	return s, nil
 }
 
 // foreignChecks are the checks of a history that another tool recorded. Whether enough happened is that tool's business;

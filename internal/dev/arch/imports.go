@@ -61,7 +61,7 @@ var layers = []layer{
 		{dir: "nemesis", imports: "history cluster internal/capability internal/machine internal/seed internal/text"},
 		{dir: "workloads", imports: "history internal/stores/listable internal/stores/traits internal/seed internal/text"},
 		{dir: "internal/records/runfiles", imports: "cluster/machine store"},
-		{dir: "store", imports: "history internal/text"},
+		{dir: "store", imports: "history internal/records internal/text"},
 	}},
 	{"the system", []part{
 		{dir: "examples", imports: "history cluster"},

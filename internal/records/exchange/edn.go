@@ -18,7 +18,7 @@ type node struct {
 // get returns the value of a name in a map, or the zero node if there is none. Tools differ in the case of their members' names.
 func (n node) get(name string) node {
 	for i := 0; i+1 < len(n.items) && n.kind == 'm'; i += 2 {
-		if key := &n.items[i]; (key.kind == 'k' || key.kind == 's') && strings.EqualFold(key.text, name) {
+		if key := &n.items[i]; len(key.text) == len(name) && (key.kind == 'k' || key.kind == 's') && strings.EqualFold(key.text, name) {
 			return n.items[i+1]
 		}
 	}
@@ -41,6 +41,8 @@ type ednReader struct {
 	err   *placed
 	ended bool // the error is that the text ends
 	open  bool // the error is that a string doesn't end
+
+	pending []node // the items of the collections that are open, so that each gets its list in one allocation
 
 	newlines, counted int // how many newlines there are before an offset
 }
@@ -72,6 +74,8 @@ func (r *ednReader) space() {
 		switch c := r.text[r.at]; {
 		case c == ' ' || c == '\n' || c == '\t' || c == '\r' || c == ',':
 			r.at++
+		case c != ';' && c != '#' && c != noBreakSpace[0]:
+			return
 		case strings.HasPrefix(r.text[r.at:], noBreakSpace):
 			r.at += len(noBreakSpace)
 		case c == ';', c == '#' && strings.HasPrefix(r.text[r.at:], "# "):
@@ -130,19 +134,19 @@ func (r *ednReader) form() node {
 
 func (r *ednReader) items(open int, end byte) []node {
 	r.at += open
-	var items []node
-	for {
-		r.space()
-		if r.at >= len(r.text) {
-			r.fail("missing closing %q", end)
-			return items
-		}
-		if r.text[r.at] == end {
-			r.at++
-			return items
-		}
-		items = append(items, r.form())
+	first := len(r.pending)
+	for r.space(); r.at < len(r.text) && r.text[r.at] != end; r.space() {
+		item := r.form()
+		r.pending = append(r.pending, item)
 	}
+	if r.at < len(r.text) {
+		r.at++
+	} else {
+		r.fail("missing closing %q", end)
+	}
+	items := append([]node(nil), r.pending[first:]...)
+	r.pending = r.pending[:first]
+	return items
 }
 
 func (r *ednReader) mapping() node {
@@ -156,17 +160,23 @@ func (r *ednReader) mapping() node {
 	return n
 }
 
+// unquote is quick for the usual string, which has no escapes, or only those of quotes.
+func unquote(literal string) (string, error) {
+	text := literal[1 : len(literal)-1]
+	if !strings.Contains(text, `\\`) {
+		text = strings.ReplaceAll(text, `\"`, `"`)
+	}
+	if !strings.Contains(text, `\`) && utf8.ValidString(text) {
+		return text, nil
+	}
+	return strconv.Unquote(lineBreaks.Replace(literal))
+}
+
 // lineBreaks escapes what Clojure's strings may hold, and Go's may not.
 var lineBreaks = strings.NewReplacer("\n", `\n`, "\r", `\r`)
 
 func (r *ednReader) quoted() node {
-	start, end := r.at, r.at+1
-	for end < len(r.text) && r.text[end] != '"' {
-		if r.text[end] == '\\' {
-			end++
-		}
-		end++
-	}
+	start, end := r.at, closingQuote(r.text, r.at)
 	if end >= len(r.text) {
 		r.open = r.open || r.err == nil
 		r.fail("unterminated string")
@@ -174,7 +184,7 @@ func (r *ednReader) quoted() node {
 		return node{}
 	}
 	literal := r.text[r.at : end+1]
-	text, err := strconv.Unquote(lineBreaks.Replace(literal))
+	text, err := unquote(literal)
 	if err != nil {
 		r.fail("bad string %s", literal)
 	}
@@ -182,16 +192,36 @@ func (r *ednReader) quoted() node {
 	return node{kind: 's', text: text}
 }
 
+// closingQuote returns where the string that begins at an offset ends, or the length of the text if it doesn't.
+func closingQuote(text string, start int) int {
+	for end := start + 1; ; end++ {
+		next := strings.IndexByte(text[end:], '"')
+		if next < 0 {
+			return len(text)
+		}
+		end += next
+		backslashes := end - len(strings.TrimRight(text[:end], `\`))
+		if backslashes%2 == 0 {
+			return end
+		}
+	}
+}
+
 // word reads up to the next space or bracket.
 func (r *ednReader) word() string {
-	rest := r.text[r.at:]
-	end := strings.IndexAny(rest, " \n\t\r,;()[]{}\"")
-	if end < 0 {
-		end = len(rest)
+	start := r.at
+	for r.at < len(r.text) && !endsWord(r.text[r.at:]) {
+		r.at++
 	}
-	word, _, _ := strings.Cut(rest[:end], noBreakSpace)
-	r.at += len(word)
-	return word
+	return r.text[start:r.at]
+}
+
+func endsWord(rest string) bool {
+	switch rest[0] {
+	case ' ', '\n', '\t', '\r', ',', ';', '(', ')', '[', ']', '{', '}', '"':
+		return true
+	}
+	return rest[0] == noBreakSpace[0] && strings.HasPrefix(rest, noBreakSpace)
 }
 
 func (r *ednReader) atom() node {

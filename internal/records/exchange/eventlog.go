@@ -3,14 +3,15 @@ package exchange
 import (
 	"cmp"
 	"encoding/binary"
-	"io"
 	"iter"
 	"slices"
+
+	"github.com/whitewater-kv/whitewater/internal/records/spool"
 )
 
 // eventLog holds a file's events, which take many passes to interpret. Only their places are in memory.
 type eventLog struct {
-	spool
+	spool.File
 	places []place           // in the order of the events
 	starts []int64           // the offset of each block
 	cache  map[uint32][]byte // blocks that were read recently
@@ -28,29 +29,36 @@ const (
 )
 
 func (l *eventLog) add(e *event) {
-	if len(l.starts) == 0 || l.size()-l.starts[len(l.starts)-1] >= blockBytes {
-		l.starts = append(l.starts, l.size())
+	if len(l.starts) == 0 || l.Size()-l.starts[len(l.starts)-1] >= blockBytes {
+		l.starts = append(l.starts, l.Size())
 	}
 	block := len(l.starts) - 1
-	l.places, l.cache = append(l.places, place{uint32(block), uint32(l.size() - l.starts[block])}), nil
+	l.places, l.cache = append(l.places, place{uint32(block), uint32(l.Size() - l.starts[block])}), nil
 	l.coder.data = l.coder.data[:0]
-	l.coder.event(e)
-	l.write(l.coder.data)
+	l.coder.head(e)
+	l.coder.values(e)
+	l.Write(l.coder.data) // an error sticks
 }
 
 // all returns the events in order. An error ends them.
-func (l *eventLog) all() iter.Seq2[place, event] {
+func (l *eventLog) all() iter.Seq2[place, event] { return l.each(true) }
+
+// heads is quicker than all, because its events only say who did what, and when.
+func (l *eventLog) heads() iter.Seq2[place, event] { return l.each(false) }
+
+func (l *eventLog) each(withValues bool) iter.Seq2[place, event] {
 	return func(yield func(place, event) bool) {
 		for _, p := range l.places {
-			if e := l.at(p); l.err != nil || !yield(p, e) {
+			if e := l.read(p, withValues); l.Err != nil || !yield(p, e) {
 				return
 			}
 		}
 	}
 }
 
+// contains reports whether the head of any event fits.
 func (l *eventLog) contains(is func(event) bool) bool {
-	for _, e := range l.all() {
+	for _, e := range l.heads() {
 		if is(e) {
 			return true
 		}
@@ -59,34 +67,39 @@ func (l *eventLog) contains(is func(event) bool) bool {
 }
 
 // at returns one event, or the zero event after an error.
-func (l *eventLog) at(p place) (e event) {
+func (l *eventLog) at(p place) event { return l.read(p, true) }
+
+func (l *eventLog) read(p place, withValues bool) (e event) {
 	block := l.cache[p.block]
-	if block == nil && l.err == nil {
+	if block == nil && l.Err == nil {
 		if l.cache == nil || l.cached >= cacheBytes {
 			l.cache, l.cached = map[uint32][]byte{}, 0
 		}
-		start, end := l.starts[p.block], l.size()
+		start, end := l.starts[p.block], l.Size()
 		if next := int(p.block) + 1; next < len(l.starts) {
 			end = l.starts[next]
 		}
 		block = make([]byte, end-start)
-		_, l.err = io.ReadFull(l.from(start), block)
+		_, l.Err = l.ReadAt(block, start)
 		l.cache[p.block], l.cached = block, l.cached+end-start
 	}
-	if l.err == nil {
-		(&coder{data: block[p.offset:], reading: true}).event(&e)
+	if l.Err == nil {
+		c := coder{data: block[p.offset:], reading: true}
+		if c.head(&e); withValues {
+			c.values(&e)
+		}
 	}
 	return e
 }
 
-// sortBy is a stable sort. It calls key once for each event, in their present order.
+// sortBy is a stable sort. It calls key once for the head of each event, in their present order.
 func (l *eventLog) sortBy(key func(event) int64) {
 	type keyed struct {
 		key   int64
 		place place
 	}
 	sorted := make([]keyed, 0, len(l.places))
-	for p, e := range l.all() {
+	for p, e := range l.heads() {
 		sorted = append(sorted, keyed{key(e), p})
 	}
 	slices.SortStableFunc(sorted, func(a, b keyed) int { return cmp.Compare(a.key, b.key) })
@@ -101,17 +114,23 @@ type coder struct {
 	reading bool
 }
 
-func (c *coder) event(e *event) {
-	for _, text := range []*string{&e.process, &e.kind, &e.f, &e.node, &e.reason} {
-		c.text(text)
-	}
-	for _, form := range []*node{&e.key, &e.value, &e.effects} {
-		c.node(form)
-	}
-	for _, flag := range []*bool{&e.timed, &e.indexed, &e.final, &e.refused} {
-		c.flag(flag)
-	}
+func (c *coder) head(e *event) {
+	c.text(&e.process)
+	c.text(&e.kind)
+	c.text(&e.f)
+	c.flag(&e.timed)
+	c.flag(&e.indexed)
 	e.time, e.index, e.line = c.number(e.time), c.number(e.index), int(c.number(int64(e.line)))
+}
+
+func (c *coder) values(e *event) {
+	c.text(&e.node)
+	c.text(&e.reason)
+	c.node(&e.key)
+	c.node(&e.value)
+	c.node(&e.effects)
+	c.flag(&e.final)
+	c.flag(&e.refused)
 }
 
 func (c *coder) node(n *node) {

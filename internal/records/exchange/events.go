@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/spool"
 )
 
 // event is one line of another tool's history.
@@ -38,22 +39,23 @@ type importer struct {
 	end        time.Duration   // just after the last event
 	functions  map[string]bool // of the operations
 	processes  processes
-	journal    *journal
+	journal    *spool.Journal
 	notes      map[string]int
 	faults     faults
 	records    records // of our own
 }
 
 func (in *importer) forgetEvents() {
-	in.events.close()
-	in.events, in.pairs = eventLog{spool: spool{limitBytes: in.limitBytes, err: in.events.err}}, nil
+	in.events.Close()
+	in.events, in.pairs = eventLog{File: spool.File{LimitBytes: in.limitBytes, Err: in.events.Err}}, nil
 }
 
 func (in *importer) forgetOperations() {
 	if in.journal != nil {
-		in.journal.close()
+		in.journal.Close()
 	}
-	in.journal = &journal{spool: spool{limitBytes: in.limitBytes}}
+	in.journal = spool.NewJournal(in.limitBytes)
+	in.records.text = history.TextReader{Sink: in.journal}
 }
 
 func (in *importer) note(format string, args ...any) { in.notes[fmt.Sprintf(format, args...)]++ }
@@ -69,7 +71,7 @@ func (in *importer) add(e event) error {
 		return fmt.Errorf("unknown type %q; allowed: invoke, ok, fail, info", e.kind)
 	}
 	in.events.add(&e)
-	return in.events.err
+	return in.events.Err
 }
 
 // operation is an invocation with its completion.
@@ -93,7 +95,7 @@ func (in *importer) history(ctx context.Context) (*history.Stream, error) {
 	if h, err := in.own(); err != nil {
 		return nil, err
 	} else if h != nil {
-		return in.journal.stream(ctx, *h)
+		return in.journal.Stream(ctx, *h)
 	}
 	in.forgetOperations()
 	if err := in.order(); err != nil {
@@ -108,7 +110,7 @@ func (in *importer) history(ctx context.Context) (*history.Stream, error) {
 		return nil, err
 	}
 	h.Faults = in.broken(in.end)
-	return in.journal.stream(ctx, h)
+	return in.journal.Stream(ctx, h)
 }
 
 func isTimed(e event) bool { return e.timed }
@@ -128,7 +130,7 @@ func (in *importer) pair() error {
 	open := map[string]int{}
 	var now time.Duration // registers get their initial values at 0
 	var count, before int64
-	for at, e := range in.events.all() {
+	for at, e := range in.events.heads() {
 		count++
 		switch {
 		case in.Order == ByTime && count > 1 && e.time == before:
@@ -141,9 +143,9 @@ func (in *importer) pair() error {
 		i, waiting := open[e.process]
 		switch {
 		case e.process == nemesis:
-			in.nemesis(e, now)
+			in.nemesis(in.events.at(at), now)
 		case e.kind == "invoke" && waiting:
-			return overlapping(e, in.events.at(in.pairs[i].invocation))
+			return overlapping(in.events.at(at), in.events.at(in.pairs[i].invocation))
 		case e.kind == "invoke":
 			open[e.process], in.functions[e.f] = len(in.pairs), true
 			in.processes.reserve(e.process)
@@ -151,7 +153,7 @@ func (in *importer) pair() error {
 		case !waiting && e.kind == "info": // a tool's remark, as of a process that crashed between operations
 			in.note("an :info event of process %s completes no operation and is skipped", e.process)
 		case !waiting:
-			return in.uninvoked(e)
+			return in.uninvoked(in.events.at(at))
 		default:
 			delete(open, e.process)
 			in.pairs[i].completion, in.pairs[i].ret = at, now
@@ -176,7 +178,7 @@ func (in *importer) operations() iter.Seq[*operation] {
 					op.key = e.key
 				}
 			}
-			if in.events.err != nil || !yield(op) {
+			if in.events.Err != nil || !yield(op) {
 				return
 			}
 		}

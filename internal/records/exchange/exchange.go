@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/spool"
 )
 
 // FailedCAS says what a compare-and-swap means that a tool recorded as :fail. It was recorded by different tools with
@@ -67,19 +68,20 @@ type Imported struct {
 	Stream *history.Stream
 	Notes  []string // what was read in a weaker sense than it was written; what can't be judged at all is in Meta.Incomplete
 
-	journal spool
+	journal *spool.Journal // nil = the history is empty
 }
 
 // Close releases the temporary file of a long history. The stream can't be read afterwards.
-func (i *Imported) Close() { i.journal.close() }
-
-// shortBytes is the size up to which a history's events, and its operations as JSON lines, stay in memory.
-const shortBytes = 8 << 20
+func (i *Imported) Close() {
+	if i.journal != nil {
+		i.journal.Close()
+	}
+}
 
 // Open reads a history of another tool. The text shows which format it is in. It reads r once, and keeps a long history in a temporary
 // file.
 func Open(ctx context.Context, r io.Reader, o Options) (*Imported, error) {
-	return open(ctx, r, o, shortBytes)
+	return open(ctx, r, o, spool.ShortBytes)
 }
 
 func open(ctx context.Context, r io.Reader, o Options, limitBytes int) (*Imported, error) {
@@ -98,11 +100,11 @@ func open(ctx context.Context, r io.Reader, o Options, limitBytes int) (*Importe
 	if err = in.read(ctx, text); err == nil {
 		s, err = in.history(ctx)
 	}
-	if err = cmp.Or(in.events.err, err); err != nil {
+	if err = cmp.Or(in.events.Err, err); err != nil {
 		in.forgetOperations()
 		return nil, err
 	}
-	return &Imported{Stream: s, Notes: notesOf(in.notes), journal: in.journal.spool}, nil
+	return &Imported{Stream: s, Notes: notesOf(in.notes), journal: in.journal}, nil
 }
 
 // read gathers the events of a text, in the first format that its beginning fits, or else in the last one.

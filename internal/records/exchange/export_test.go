@@ -26,7 +26,8 @@ func TestNatives(t *testing.T) {
 		{`delete a end=b -> ok`, `:delete-range nil => :ok nil`},
 		{`append x "7 " -> ok`, `:append ["x" "7 "] => :ok ["x" "7 "]`},
 		{`range a c -> ok (a 1) (b 2) count=2`, `:range ["a" "c"] => :ok {"a" 1, "b" 2}`},
-		{`range a c limit=1 -> ok (a 1) count=2 more`, `:range-limited nil => :ok nil`},
+		{`range a c limit=1 -> ok (a 1) count=2 more`, `:range ["a" "a\u0000"] => :ok {"a" 1}`},
+		{`range a c limit=1 -> ok count=2 more`, `:range-limited nil => :ok nil`},
 		{`range a c limit=5 -> ok (a 1) count=1`, `:range ["a" "c"] => :ok {"a" 1}`},
 		{`range a c count-only -> ok count=2`, `:range-count nil => :ok nil`},
 		{`range a c keys-only -> ok (a "") count=1`, `:range-keys nil => :ok nil`},
@@ -167,12 +168,13 @@ func TestWriteJSON(t *testing.T) {
 func TestJSONErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"[{\"type\":\"ok\"}]": "line 1: an operation without :process",
-		"[\n{\"process\":1,\"type\":\"no\",\"f\":\"read\",\"index\":7}]": `line 2: unknown type "no"; allowed: invoke, ok, fail, info`,
-		"{\"process\":1,\n\"type\":}":                                    "line 2: invalid character '}' looking for beginning of value",
-		"[{\"process\":1":                                                "line 1: unexpected EOF: " + cutOff,
-		"[{\"a\":" + strings.Repeat("[", 200):                            "line 1: nested more than 100 deep",
-		`{"process":1,"type":"invoke","f":"read","time":1.5}`:            `line 1: a :time that is not a whole number of nanoseconds: "1.5"`,
-		`{"process":1,"type":"invoke","value":3}`:                        "line 1: an operation without :f",
+		"[\n{\"process\":1,\"type\":\"no\",\"f\":\"read\",\"index\":7}]":        `line 2: unknown type "no"; allowed: invoke, ok, fail, info`,
+		"{\"process\":1,\n\"type\":}":                                           "line 2: invalid character '}' looking for beginning of value",
+		"[{\"process\":1,\n\"f\":\n\n[1 2]}]":                                   "line 4: invalid character '2' after array element",
+		"[{\"process\":1":                                                       "line 1: unexpected EOF: " + cutOff,
+		"[{\"a\":" + strings.Repeat("[", 200) + strings.Repeat("]", 200) + "}]": "line 1: nested more than 100 deep",
+		`{"process":1,"type":"invoke","f":"read","time":1.5}`:                   `line 1: a :time that is not a whole number of nanoseconds: "1.5"`,
+		`{"process":1,"type":"invoke","value":3}`:                               "line 1: an operation without :f",
 	} {
 		if _, _, err := readText([]byte(text), Dropped); err == nil || err.Error() != want {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)

@@ -139,7 +139,7 @@ func (in *importer) violates(ctx context.Context, h *history.History) (bool, err
 	if in.Violates == nil {
 		return false, nil
 	}
-	s, err := in.journal.stream(ctx, *h)
+	s, err := in.journal.Stream(ctx, *h)
 	if err != nil {
 		return false, err
 	}

@@ -101,7 +101,9 @@ var (
 
 // cutChunk ends a chunk with a line. A line may be a whole history, so a long one is cut between two maps.
 func cutChunk(data []byte, atEOF bool) (size int, chunk []byte) {
-	size = bytes.LastIndexByte(data, '\n') + 1
+	if bytes.IndexByte(data, '\n') >= 0 { // much quicker than looking for the last one in vain
+		size = bytes.LastIndexByte(data, '\n') + 1
+	}
 	if atEOF {
 		size = len(data)
 	} else if size == 0 && len(data) >= chunkBytes {

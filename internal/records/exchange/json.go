@@ -2,10 +2,8 @@ package exchange
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -26,9 +24,8 @@ var jsonMaps = format{
 	read: func(text io.Reader, in *importer) error {
 		r := &jsonReader{in: in}
 		r.decoder = json.NewDecoder(io.TeeReader(text, &r.uncounted))
-		r.decoder.UseNumber()
-		for {
-			form, err := r.form(0, true)
+		for first := true; ; first = false {
+			form, err := r.topLevel(first)
 			switch {
 			case r.rejected != nil:
 				return r.rejected
@@ -37,9 +34,8 @@ var jsonMaps = format{
 			case errors.Is(err, io.ErrUnexpectedEOF):
 				return &placed{r.line(), err.Error() + ": " + cutOff}
 			case err != nil:
-				return &placed{r.line(), err.Error()}
+				return r.place(err)
 			}
-			form.line = cmp.Or(form.line, r.line())
 			if err := in.addForm(form); err != nil {
 				return err
 			}
@@ -75,6 +71,8 @@ type jsonReader struct {
 	uncounted bytes.Buffer // what the decoder has read, from the offset counted on
 	counted   int64
 	newlines  int
+	raw       json.RawMessage
+	valid     validJSON
 }
 
 // line is the number of the line that the decoder is on.
@@ -84,54 +82,90 @@ func (r *jsonReader) line() int {
 	return 1 + r.newlines
 }
 
-// form reads a value as the form of EDN that it stands for: the names of members are keywords. If the value is a list in the place of a
-// history, its items go to the importer at once, and the result is an empty list.
-func (r *jsonReader) form(depth int, isHistory bool) (node, error) {
-	if depth > deepestForm {
-		return node{}, fmt.Errorf("nested more than %d deep", deepestForm)
+// place adds the line to an error. The decoder is still at the beginning of the value that has it.
+func (r *jsonReader) place(err error) error {
+	line := r.line()
+	rest, _ := io.ReadAll(r.decoder.Buffered())
+	if again, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(rest, new(json.RawMessage))); ok && again.Error() == err.Error() {
+		line += bytes.Count(rest[:again.Offset-1], []byte{'\n'})
 	}
-	token, err := r.decoder.Token()
-	if err != nil {
-		if depth > 0 && errors.Is(err, io.EOF) {
-			err = io.ErrUnexpectedEOF
+	return &placed{line, err.Error()}
+}
+
+// topLevel reads the next value of the file. A list may be the whole history, and the first object may have it, so neither is read at once.
+func (r *jsonReader) topLevel(first bool) (node, error) {
+	if first && r.next() == '{' {
+		return r.wrapper()
+	}
+	return r.history()
+}
+
+// next returns the first byte of the next value, or 0 if that isn't known.
+func (r *jsonReader) next() byte {
+	r.decoder.More() // it skips white space
+	rest := r.decoder.Buffered().(io.ByteReader)
+	for {
+		if c, err := rest.ReadByte(); err != nil || !isJSONFiller(c) {
+			return c
 		}
+	}
+}
+
+// wrapper reads an object that may have a history among its members.
+func (r *jsonReader) wrapper() (node, error) {
+	n := node{kind: 'm', line: r.line()}
+	err := r.each(func() error {
+		token, err := r.decoder.Token()
+		if err != nil {
+			return err
+		}
+		name, _ := token.(string) // the decoder allows nothing else here
+		read := r.form
+		if strings.EqualFold(name, "history") {
+			read = r.history
+		}
+		value, err := read()
+		n.items = append(n.items, node{kind: 'k', text: name}, value)
+		return err
+	})
+	return n, err
+}
+
+// history reads a value in the place of a history. If that is a list, its items go to the importer at once, and the result is an empty list.
+func (r *jsonReader) history() (node, error) {
+	if r.next() != '[' {
+		return r.form()
+	}
+	return node{kind: 'l'}, r.each(func() error {
+		item, err := r.form()
+		if err != nil {
+			return err
+		}
+		r.rejected = r.in.addItem(item)
+		return r.rejected
+	})
+}
+
+// each calls read for each item of the list or the object that comes next.
+func (r *jsonReader) each(read func() error) error {
+	_, err := r.decoder.Token()
+	for err == nil && r.decoder.More() {
+		err = read()
+	}
+	if err == nil {
+		_, err = r.decoder.Token()
+	}
+	if errors.Is(err, io.EOF) {
+		return io.ErrUnexpectedEOF
+	}
+	return err
+}
+
+// form reads a whole value. The decoder checks it, but its tokens would take ten times as long as parsing the checked text.
+func (r *jsonReader) form() (node, error) {
+	if err := r.decoder.Decode(&r.raw); err != nil {
 		return node{}, err
 	}
-	switch t := token.(type) {
-	case json.Number:
-		return numeral(t.String()), nil
-	case string:
-		return node{kind: 's', text: t}, nil
-	case bool:
-		return node{kind: 'b', text: fmt.Sprint(t)}, nil
-	case json.Delim:
-		n := node{kind: 'l', line: r.line()}
-		if t == '{' {
-			n.kind = 'm'
-		}
-		for r.decoder.More() {
-			isValue := n.kind == 'm' && len(n.items)%2 == 1
-			item, err := r.form(depth+1, depth == 0 && isValue && strings.EqualFold(n.items[len(n.items)-1].text, "history"))
-			if err != nil {
-				return node{}, err
-			}
-			if isHistory && n.kind == 'l' {
-				item.line = cmp.Or(item.line, r.line())
-				if r.rejected = r.in.addItem(item); r.rejected != nil {
-					return node{}, r.rejected
-				}
-				continue
-			}
-			if n.kind == 'm' && !isValue {
-				item.kind = 'k'
-			}
-			n.items = append(n.items, item)
-		}
-		_, err := r.decoder.Token()
-		if errors.Is(err, io.EOF) {
-			return n, io.ErrUnexpectedEOF
-		}
-		return n, err
-	}
-	return node{kind: 'n'}, nil
+	r.valid.text, r.valid.line = string(r.raw), r.line()-bytes.Count(r.raw, []byte{'\n'})
+	return r.valid.form(0)
 }

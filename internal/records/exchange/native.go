@@ -57,7 +57,7 @@ func weak(f string) bool {
 // of puts an operation into Jepsen's words. What has none there gets a function of its own, which those tools leave
 // out; so do reads that may be stale, which they would take for violations.
 func (x *natives) of(op *history.Op) native {
-	req, res := &op.Request, &op.Result
+	req, res := asPage(op), &op.Result
 	n := native{f: req.Kind.Function(), asked: nothing, seen: nothing}
 	if end := x.weakness(req, res); end != "" {
 		n.f += end
@@ -104,6 +104,17 @@ func (x *natives) of(op *history.Op) native {
 	return n
 }
 
+// asPage returns an operation's request. If a limit has truncated a range, it returns the range that ends with the last key that was shown.
+func asPage(op *history.Op) *history.Request {
+	shown := op.Result.KVs
+	if op.Request.Kind != history.Range || !op.Result.More || len(shown) == 0 || op.Request.Options != nil { // options may reverse the order
+		return &op.Request
+	}
+	page := op.Request
+	page.End, page.Limit = shown[len(shown)-1].Key+"\x00", 0
+	return &page
+}
+
 func (n *native) both(value node) { n.asked, n.seen = value, value }
 
 // weakness is in what way a read says less than one of the newest values; "" if it does not.
@@ -121,7 +132,7 @@ func (x *natives) weakness(req *history.Request, res *history.Result) string {
 		return weaker[3]
 	case req.Kind == history.Get && x.other(req.Key):
 		return weaker[5]
-	case req.Limit != 0 && (res.More || res.Outcome != history.OK):
+	case req.Limit != 0 && res.More:
 		return weaker[4]
 	}
 	for _, sub := range slices.Concat(req.Then, req.Else) {

@@ -16,7 +16,7 @@ func (in *importer) order() error {
 		}
 	}
 	if in.Order == ByTime {
-		for _, e := range in.events.all() {
+		for _, e := range in.events.heads() {
 			if !e.timed {
 				return fmt.Errorf("line %d: an event without a time can't be ordered by time", e.line)
 			}
@@ -47,7 +47,7 @@ func (in *importer) byIndex() bool {
 		return last
 	}
 	taken, sorted := make([]int64, 0, len(in.events.places)), true
-	for _, e := range in.events.all() {
+	for _, e := range in.events.heads() {
 		before := last
 		sorted = index(e) >= before && sorted
 		switch {
@@ -74,7 +74,7 @@ func (in *importer) numberedApart() error {
 		return nil
 	}
 	var last event
-	for _, e := range in.events.all() {
+	for _, e := range in.events.heads() {
 		if !e.indexed || e.kind != "invoke" || e.process == nemesis {
 			continue
 		}
@@ -95,7 +95,7 @@ func (in *importer) contradiction(indexed bool) error {
 	open := map[string]int64{} // when each process's operation was invoked
 	var first, last, whole int64
 	var by string // the process of the operation that was invoked last, of those that are complete; of joined logs, that of the last event
-	for _, e := range in.events.all() {
+	for _, e := range in.events.heads() {
 		if !e.timed || e.process == nemesis {
 			continue
 		}
@@ -130,7 +130,7 @@ func (in *importer) contradiction(indexed bool) error {
 // joined reports whether all lines of each process stand together.
 func (in *importer) joined() bool {
 	seen, before := map[string]bool{}, nemesis
-	for _, e := range in.events.all() {
+	for _, e := range in.events.heads() {
 		process := e.process
 		if process == nemesis || process == before {
 			continue
@@ -146,7 +146,7 @@ func (in *importer) joined() bool {
 // missing is how many of the clients' events have no time, where others have one: half of a latency is none.
 func (in *importer) missing() (n int) {
 	timed := false
-	for _, e := range in.events.all() {
+	for _, e := range in.events.heads() {
 		switch {
 		case e.process == nemesis:
 		case e.timed:
@@ -165,7 +165,7 @@ func (in *importer) missing() (n int) {
 func (in *importer) typical() int64 {
 	open := map[string]int64{}
 	var took []int64
-	for _, e := range in.events.all() {
+	for _, e := range in.events.heads() {
 		switch began, ok := open[e.process]; {
 		case !e.timed || e.process == nemesis:
 		case e.kind == "invoke":

@@ -10,9 +10,9 @@ import (
 
 // records are the lines of the text form that Whitewater's histories carry, as WriteEDN wrote it.
 type records struct {
-	ops   int      // how many there are; the journal has them
-	lines []string // whatever is no operation
-	bare  int      // invocations without one
+	ops, others int                // how many there are
+	bare        int                // invocations without one
+	text        history.TextReader // reads the others
 }
 
 // record takes the operation map's :whitewater: a line, or an operation's number with its line. It reports whether the map
@@ -26,7 +26,10 @@ func (in *importer) record(op node) (alone bool, err error) {
 		}
 		return false, nil
 	case own.kind == 's':
-		in.records.lines = append(in.records.lines, own.text)
+		in.records.others++
+		for line := range strings.Lines(own.text) {
+			in.records.text.Line(line)
+		}
 		return true, nil
 	case own.kind != 'l' || len(own.items) != 2 || own.items[1].kind != 's':
 		return false, fmt.Errorf("a :%s that is neither a line nor an operation's number with its line: %s", ownRecord, own)
@@ -41,24 +44,23 @@ func (in *importer) record(op node) (alone bool, err error) {
 	}
 	line.ID = int(id)
 	in.records.ops++
-	in.journal.add(&line)
+	in.journal.Op(&line)
 	return false, nil
 }
 
-// own is the history that the records hold, without its operations; nil if they don't hold all of it.
+// own is the history that the records hold, without what the journal has; nil if they don't hold all of it.
 func (in *importer) own() (*history.History, error) {
 	r := &in.records
-	if r.ops+len(r.lines) == 0 || r.bare > 0 {
+	if r.ops+r.others == 0 || r.bare > 0 {
 		if r.ops > 0 {
 			in.note("%d operations lack :%s: imported as plain Jepsen operations", r.bare, ownRecord)
 		}
 		return nil, nil
 	}
-	h, err := history.ParseHistory(strings.Join(r.lines, "\n"))
+	h, err := r.text.End()
 	if err != nil {
 		return nil, unreadRecord(err)
 	}
-	h.Ops = nil
 	return h, nil
 }
 

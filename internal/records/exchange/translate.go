@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/records/spool"
 )
 
 // translator puts another tool's operations into our words.
@@ -53,7 +54,7 @@ func (t *translator) translate(ctx context.Context, h *history.History) error {
 				processes.retire(op.process)
 			}
 			if ok {
-				t.in.journal.add(&history.Op{ID: id, Process: process, Node: history.NodeID(op.node), Request: req, Result: res,
+				t.in.journal.Op(&history.Op{ID: id, Process: process, Node: history.NodeID(op.node), Request: req, Result: res,
 					Due: op.call, Call: op.call, Return: op.ret})
 				id++
 			}
@@ -81,9 +82,9 @@ func (t *translator) reopenLast(ctx context.Context) error {
 		return nil
 	}
 	old := t.in.journal
-	defer old.close()
-	t.in.journal = &journal{spool: spool{limitBytes: t.in.limitBytes}}
-	s, err := old.stream(ctx, history.History{})
+	defer old.Close()
+	t.in.journal = spool.NewJournal(t.in.limitBytes)
+	s, err := old.Stream(ctx, history.History{})
 	if err != nil {
 		return err
 	}
@@ -92,7 +93,7 @@ func (t *translator) reopenLast(ctx context.Context) error {
 		if op.Return > t.ended.call {
 			op.Result = history.Result{Error: history.StillOpen}
 		}
-		t.in.journal.add(&op)
+		t.in.journal.Op(&op)
 	})
 }
 

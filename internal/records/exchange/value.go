@@ -70,7 +70,7 @@ func (n node) number() (int64, bool) {
 // numeral is a word as a number, in the one spelling that equal numbers share, or else as a symbol.
 func numeral(word string) node {
 	digits := strings.TrimPrefix(strings.TrimPrefix(strings.TrimSuffix(word, "N"), "-"), "+")
-	if digits != "" && strings.Trim(digits, "0123456789") == "" {
+	if digits != "" && !strings.ContainsFunc(digits, func(c rune) bool { return c < '0' || c > '9' }) {
 		digits = strings.TrimLeft(digits, "0")
 		switch {
 		case digits == "":
