@@ -93,8 +93,13 @@ func (a *app) endWith(r *running, o campaign.Outcome, all several) error {
 			a.notes([]string{note})
 		}
 	}
+	return finish(o.Exit, a.presentSeveral(r.out, o, all))
+}
+
+// presentSeveral is present for an outcome that isn't that of a single run.
+func (a *app) presentSeveral(flags *outputs, o campaign.Outcome, all several) error {
 	a.files.present(o.Exit, nil)
-	return finish(o.Exit, errors.Join(a.showOutcome(r.out, o), r.out.writeCopies(all.Export), a.githubSeries(r.out, all, o)))
+	return errors.Join(a.showOutcome(flags, o), flags.writeCopies(all.Export), a.githubSeries(flags, all, o))
 }
 
 // showOutcome writes an outcome that isn't that of a single run to stdout.

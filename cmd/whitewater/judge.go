@@ -27,15 +27,17 @@ import (
 func checkCommand(a *app) *cobra.Command {
 	flags := newOverrides(names())
 	cmd := &cobra.Command{
-		Use:   "check [RUN|HISTORY]",
-		Short: "Recheck a stored run, optionally with different checks, limits, or claims",
+		Use:   "check [RUN|HISTORY...]",
+		Short: "Check stored runs or history files, optionally with different checks, limits, or claims",
 		Long: "Recheck a stored run, and exit with the same codes as run. With the run's own settings, its reports are regenerated.\n" +
 			"With other checks, limits, claims, or --allow, the result is only printed and exported.\n\n" +
 			"RUN is a path, an ID, latest, or -1, -2, … for the newest, the one before it, and so on. HISTORY is a history file,\n" +
 			"which may come from another tool: Jepsen's history.edn or history.txt, elle-cli's JSON, Porcupine's logs, or the report\n" +
 			"directory of etcd's robustness tests.\n\n" +
+			"With several arguments, check lists their verdicts, writes one file for each of --junit, --json, and --markdown, and\n" +
+			"exits with the worst code. --verbose also prints each result.\n\n" +
 			"A history is read as a stream, so it may be larger than memory, with the exceptions in docs/CHECKING.md.",
-		Args:              cobra.MaximumNArgs(1),
+		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: completeRuns,
 	}
 	flags.addAll(cmd, without(runner.CheckFlags, "seed", "stop-on-missed-claim"))
@@ -50,12 +52,17 @@ func checkCommand(a *app) *cobra.Command {
 		}
 		how := checking{allow: *out.allow, noClaims: *noClaims, unsaved: *stream, powerCuts: cmd.Flags().Changed("power-cuts")}
 		how.onlyLinearizable = *stream && !cmd.Flags().Changed("checks")
+		if len(args) > 1 {
+			if err := checkSettings(flags); err != nil {
+				return err
+			}
+			return a.checkSeveral(out, args, func(alone *app, arg string) (*reports.Summary, error) {
+				return alone.check(cmd.Context(), *root, []string{arg}, flags, foreign, how)
+			})
+		}
 		sum, err := a.check(cmd.Context(), *root, args, flags, foreign, how)
 		if err != nil {
 			return err
-		}
-		if sum.Reproduce.Command == "" { // a bare history
-			sum.Reproduce.Command = followup.CallWith(a.args)
 		}
 		return finish(sum.Exit, a.present(out, sum))
 	}
@@ -106,7 +113,21 @@ func (a *app) check(ctx context.Context, root string, args []string, flags *over
 	how.choose(s)
 	hasOtherSettings := !bytes.Equal(own, s.YAML()) || len(how.allow) > 0
 	how.unsaved = how.unsaved || hasOtherSettings || how.powerCuts // other power cuts may miss what the run's own have found
-	return a.recheck(ctx, run, s, how)
+	sum, err := a.recheck(ctx, run, s, how)
+	if err == nil && sum.Reproduce.Command == "" { // a bare history
+		sum.Reproduce.Command = followup.CallWith(a.args)
+	}
+	return sum, err
+}
+
+// checkSettings rejects flags that are wrong for any history.
+func checkSettings(flags *overrides) error {
+	s := scenarios.Default()
+	if err := flags.apply(s, false); err != nil {
+		return err
+	}
+	_, err := harness.ParseClaims(s.Claims)
+	return usage(err)
 }
 
 // choose sets a scenario's checks.

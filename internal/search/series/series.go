@@ -70,6 +70,12 @@ func (s *Series) Record(r campaign.Result) error {
 	return nil
 }
 
+// Add adds a job that has been carried out already, with its result. All earlier jobs must have theirs.
+func (s *Series) Add(r campaign.Result) {
+	s.Jobs, s.results = append(s.Jobs, r.Job), append(s.results, r)
+	s.begun, s.measured = len(s.Jobs), nil
+}
+
 // Conclude implements campaign.Strategy. A signal shows in the run that it interrupted.
 func (s *Series) Conclude(int) (campaign.Outcome, error) {
 	var unwritten error
