@@ -58,7 +58,8 @@ func execute(args []string, a app) (code int) {
 			code, why = summary.ExitInternal, fmt.Sprint("internal error: ", p)
 		}
 	}()
-	a.args, a.commands, a.data = args, a.err, a.out
+	out, unwritten := watchOutput(a.out)
+	a.args, a.commands, a.out, a.data = args, a.err, out, out
 	if a.getenv("GITHUB_ACTIONS") == "true" { // a store's words must not become commands for the runner
 		a.out, a.err = escape.Workflow(a.out), escape.Workflow(a.err)
 	}
@@ -73,6 +74,9 @@ func execute(args []string, a app) (code int) {
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	err := misuse(root, root.Execute())
+	if err == nil {
+		err = heard(unwritten())
+	}
 	if err == nil {
 		return summary.ExitPass
 	}

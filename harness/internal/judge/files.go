@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,20 +13,36 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// retract replaces a verdict that was written before something else could not be; if it cannot be replaced either, it is
-// removed, so that it isn't taken for the run's verdict.
+// retract replaces the reports that were written before something else could not be. One that cannot be replaced is removed, so that it
+// isn't taken for the run's result. The verdict comes first, in case that there is room for nothing else.
 func retract(run *store.Run, sum *reports.Summary) {
-	format, _ := reports.Find("json")
-	outputs, err := format.Render(sum)
-	for _, o := range outputs {
-		err = errors.Join(err, run.Write(o.Path, o.Data))
+	verdict, _ := reports.Find("json")
+	outputs, _ := verdict.Render(sum) // without it, the old one is just removed
+	os.Remove(run.File(store.VerdictFile))
+	for _, format := range reports.Formats {
+		outputs = append(outputs, outdated(run, format, sum)...)
 	}
-	if err != nil {
-		os.Remove(run.File(store.VerdictFile))
+	for _, o := range outputs {
+		_ = run.Write(o.Path, o.Data) // a missing report is better than a wrong one
 	}
 	if run.Finish() != nil {
 		os.Remove(run.File(store.ManifestFile)) // an earlier one doesn't match any more
 	}
+}
+
+// outdated removes the files of a format that were written with other contents, and returns their replacements.
+func outdated(run *store.Run, format reports.Format, sum *reports.Summary) (replacements []reports.Output) {
+	outputs, err := format.Render(sum)
+	if err != nil {
+		os.Remove(run.File(format.File))
+	}
+	for _, o := range outputs {
+		if old, err := run.Read(o.Path); err == nil && !bytes.Equal(old, o.Data) {
+			os.Remove(run.File(o.Path))
+			replacements = append(replacements, o)
+		}
+	}
+	return replacements
 }
 
 // write renders every format into the run's folder, whose manifest comes last. Counterexamples of an earlier verdict are removed.

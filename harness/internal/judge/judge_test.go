@@ -67,6 +67,11 @@ func TestJudgeUnwritable(t *testing.T) {
 		if e := entries[0]; test.stored && (e.ExitCode != test.want || e.Verdict != sum.Verdict) || !test.stored && e.Verdict != "" {
 			t.Errorf("%s in the way: stored as %q, exit code %d, want %q", test.obstacle, e.Verdict, e.ExitCode, sum.Verdict)
 		}
+		for _, name := range []string{"result.txt", "summary.txt"} {
+			if shown, err := run.Read(name); err != nil || !strings.HasPrefix(string(shown), sum.Verdict) {
+				t.Errorf("%s in the way: %s begins with %.20q, want %s (%v)", test.obstacle, name, shown, sum.Verdict, err)
+			}
+		}
 	}
 }
 
