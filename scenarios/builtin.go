@@ -40,7 +40,7 @@ func under(folder string) (names []string) {
 // its name for messages.
 func Source(nameOrPath string) (file string, data []byte, err error) {
 	if strings.ContainsAny(nameOrPath, `/\.`) { // built-in names have no dots
-		data, err = os.ReadFile(nameOrPath)
+		data, err = ReadFile(nameOrPath)
 		if err != nil {
 			return "", nil, fmt.Errorf("scenario: %w", err)
 		}

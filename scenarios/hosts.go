@@ -19,7 +19,7 @@ type hostsFile struct {
 
 // LoadHosts reads the machines for members from a file. Paths in it are relative to its folder.
 func LoadHosts(path string) ([]cluster.Host, error) {
-	data, err := os.ReadFile(path)
+	data, err := ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("hosts: %w", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -118,6 +119,21 @@ func yamlText(data []byte) string { return plainSpaces(string(plaintext.Decode(d
 
 // limitBytes is the maximum size of a file.
 const limitBytes = 1 << 20
+
+// ReadFile reads a file for one of the parsers here. It rejects one that is too large for them without reading all of it, because the
+// path may be that of a history by mistake.
+func ReadFile(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, limitBytes+1))
+	if len(data) > limitBytes {
+		return nil, fmt.Errorf("%s: the file is larger than %d bytes", path, limitBytes)
+	}
+	return data, err
+}
 
 // document parses the only document of a file. It returns nil after a problem.
 func (p *parser) document(data []byte) *yaml.Node {

@@ -277,3 +277,10 @@ func TestAStepNeedsNoLength(t *testing.T) {
 		t.Errorf("got %v", at)
 	}
 }
+
+// A file that never ends is rejected, so no file is read further than the limit.
+func TestAHugeFileIsNotRead(t *testing.T) {
+	if _, err := Find("/dev/zero", Names{}); err == nil || !strings.Contains(err.Error(), "/dev/zero: the file is larger than 1048576 bytes") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -3,7 +3,6 @@ package scenarios
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -98,7 +97,7 @@ func (t *Target) ofEtcd() string {
 
 // LoadTarget reads a target file.
 func LoadTarget(path string, names Names) (*target.Store, error) {
-	read := os.ReadFile
+	read := ReadFile
 	path, isCommand := strings.CutPrefix(path, MaelstromPrefix)
 	if isCommand {
 		read = maelstromTarget

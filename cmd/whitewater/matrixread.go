@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,7 +81,7 @@ var matrixField = regexp.MustCompile(`(?m)^(scenarios|axes|seeds|include|exclude
 // base returns the matrix that the arguments name. In one made of scenarios, all cells get the same seed, and so the same requests.
 func (f *axisFlags) base(args []string) (*scenarios.Matrix, error) {
 	for _, arg := range args {
-		data, err := os.ReadFile(arg)
+		data, err := scenarios.ReadFile(arg)
 		if err != nil { // it may be the name of a built-in scenario
 			continue
 		}
