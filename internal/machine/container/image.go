@@ -63,7 +63,7 @@ func (x *extraction) apply(header *tar.Header, content io.Reader) error {
 		if !filepath.IsLocal(removed) || removed == "." {
 			return errors.New("it doesn't name a file to remove")
 		}
-		return x.root.RemoveAll(path.Join(dir, removed))
+		return x.whiteOut(path.Join(dir, removed))
 	}
 	for added := name; added != "."; added = path.Dir(added) {
 		x.added[added] = true
@@ -116,14 +116,20 @@ func (x *extraction) removeOlder(dir string) error {
 		return nil
 	}
 	for _, entry := range entries {
-		switch name := path.Join(dir, entry.Name()); {
-		case !x.added[name]:
-			err = errors.Join(err, x.root.RemoveAll(name))
-		case entry.IsDir():
-			err = errors.Join(err, x.removeOlder(name))
-		}
+		err = errors.Join(err, x.whiteOut(path.Join(dir, entry.Name())))
 	}
 	return err
+}
+
+// whiteOut removes what earlier layers have put at a path. OCI's specification exempts the files of the whiteout's own layer.
+func (x *extraction) whiteOut(name string) error {
+	if !x.added[name] {
+		return x.root.RemoveAll(name)
+	}
+	if info, err := x.root.Lstat(name); err == nil && info.IsDir() {
+		return x.removeOlder(name)
+	}
+	return nil
 }
 
 // Resolve returns the absolute path to which a path leads in the image in a directory. Its last parts needn't exist.

@@ -58,6 +58,7 @@ func TestLayers(t *testing.T) {
 	for _, test := range []struct{ about, lower, upper, want string }{
 		{"a later file wins", "a=1 b=1", "a=2", "a=2 b=1"},
 		{"a whiteout removes a directory", "d/ d/a=1 b=1", ".wh.d=", "b=1"},
+		{"a whiteout keeps the files of its own layer", "a=1 d/a=1", "a=2 .wh.a= d/b=2 .wh.d=", "a=2 d/b=2"},
 		{"an opaque directory keeps the files of its own layer", "d/a=1 d/e/a=1", "d/e/b=2 d/.wh..wh..opq= d/c=2", "d/c=2 d/e/b=2"},
 		{"a file replaces a directory, and the other way around", "d/a=1 f=1", "d=2 f/ f/a=2", "d=2 f/a=2"},
 		{"a file replaces a link, and not its target", "a=1 l->a", "l=2", "a=1 l=2"},
