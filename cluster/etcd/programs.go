@@ -7,8 +7,10 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
@@ -81,11 +83,28 @@ type otherClient struct {
 }
 
 func (c *otherClient) Do(ctx context.Context, r history.Request) history.Result {
-	result, header, err := c.send(ctx, r)
+	var attempts atomic.Int32
+	result, header, err := c.send(context.WithValue(ctx, attemptsKey{}, &attempts), r)
 	result.Header = headerOf(header)
 	var refused *net.OpError
 	c.judge(&r, &result, err, !errors.As(err, &refused) || refused.Op != "dial")
+	// etcd's client repeats these after an unknown outcome. "Lease not found" or "lease already exists" may then be its first attempt's doing.
+	repeated := attempts.Load() > 1 && (r.Kind == history.Grant || r.Kind == history.Revoke)
+	if repeated && result.Outcome == history.Fail {
+		result.Outcome, result.Error = history.Unknown, "repeated: "+result.Error
+	}
 	return result
+}
+
+// attemptsKey is the context key of the counter of an operation's attempts.
+type attemptsKey struct{}
+
+// countAttempt must come after the client's own interceptor, which repeats requests.
+func countAttempt(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption) error {
+	if attempts, ok := ctx.Value(attemptsKey{}).(*atomic.Int32); ok {
+		attempts.Add(1)
+	}
+	return invoke(ctx, method, request, reply, conn, options...)
 }
 
 func (c *otherClient) Close() error { return c.close() }
@@ -103,7 +122,8 @@ func newClientV3(t clients.Target) (*clientv3.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return clientv3.New(clientv3.Config{Endpoints: []string{t.URL}, TLS: config, Username: t.User, Password: t.Password})
+	return clientv3.New(clientv3.Config{Endpoints: []string{t.URL}, TLS: config, Username: t.User, Password: t.Password,
+		DialOptions: []grpc.DialOption{grpc.WithChainUnaryInterceptor(countAttempt)}})
 }
 
 func openClientV3(t clients.Target, _ []string) (cluster.Client, error) {
