@@ -57,6 +57,7 @@ func benchCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addMachines(cmd)
 	r.addSimulate(cmd)
+	r.addParallel(cmd)
 	cmd.Flags().Lookup(simulateFlag).Usage = "count the work per operation in a simulation, instead of measuring time; builds the server with Go"
 	rep, against := addRepeating(cmd), addBase(cmd)
 	preset := wordFlag(cmd, "load", "", "use the load and limits of etcdctl check perf, in size s, m, l, or xl", "", "s", "m", "l", "xl")

@@ -52,7 +52,10 @@ func (a *app) runFindings(ctx context.Context, r *running, rep *repeating, flags
 		test, err := f.Test(func(simulated bool, adapt func(*scenarios.Scenario)) (*runner.Checked, error) {
 			r.Simulated, flags.adapt = simulated, adapt
 			checked, err := r.check(flags, f.File)
-			return checked, cmp.Or(err, r.checkSimulate())
+			if err == nil && simulated { // beside simulated tests, --parallel is fine for one in real time
+				err = r.checkSimulate()
+			}
+			return checked, err
 		})
 		if err != nil {
 			return err

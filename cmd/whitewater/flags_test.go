@@ -68,12 +68,12 @@ var trials = map[string]string{
 	// Several runs
 	"bench --base": "3.6.4", "bench --tolerance": "7% with --base=3.6.4",
 	"repeat": "2", "until-fail": "true", "budget": "1ns", "runs": "2", "shard": "1/2", "interleave": "true", "list": "true",
-	"axis": "load.timeout=3s,7s", "seeds": "3",
+	"axis": "load.timeout=3s,7s", "seeds": "3", "parallel": "1",
 	"good": "3.5.20", "bad": "3.5.11", "check": "watch", "finding": "lost", "max-runs": "1",
 	"schedule": "false", "attempts": "7", "shrink --output": "json",
 	"hunt --settings": "default", "hunt --file-system": "xfs", "hunt --programs": "only",
 	"hunt --accepted": "$IN/none.yaml", "hunt --target": "none", "check --allow": "unknown beside --checks=bank",
-	"controls": "false", "bugs": "false", "mutations": "false", "parallel": "1 beside --bugs=false", "stop-at": "1s", "member": "n1", "debug": "true",
+	"controls": "false", "bugs": "false", "mutations": "false", "selftest --parallel": "1 beside --bugs=false", "stop-at": "1s", "member": "n1", "debug": "true",
 	// Output
 	"store": "$OUT/other", "keep": "always", "progress": "json", "quiet": "true", "output": "json", "color": "always", "verbose": "true", "open": "true", "no-github": "true",
 	"junit": "$OUT/file", "bench": "$OUT/file", "html": "$OUT/file", "json": "$OUT/file", "markdown": "$OUT/file", "metrics-file": "$OUT/file",

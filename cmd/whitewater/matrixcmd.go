@@ -126,6 +126,7 @@ func matrixRun(a *app) *cobra.Command {
 	}
 	r := addRunning(cmd)
 	r.addSimulate(cmd)
+	r.addParallel(cmd)
 	axes := addAxes(cmd)
 	shard := cmd.Flags().String("shard", "", "run only one shard of the cells: 2/6 = the second of six")
 	budget := durationFlag(cmd, "budget", 0, "time after which no new cell starts; default: the file's budget")

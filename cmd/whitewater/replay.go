@@ -38,6 +38,7 @@ func replayCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addMachines(cmd)
 	r.addSimulate(cmd)
+	r.addParallel(cmd)
 	rep := addRepeating(cmd)
 	halt := addHalting(cmd)
 	build := newOverrides(names())

@@ -56,6 +56,7 @@ func runCommand(a *app) *cobra.Command {
 	r := addRunning(cmd)
 	r.addMachines(cmd)
 	r.addSimulate(cmd)
+	r.addParallel(cmd)
 	repeated := addRepeating(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		folders, args := flags.splitFolders(args)
@@ -96,6 +97,7 @@ type running struct {
 	quiet       *bool
 	noClaims    *bool
 	metricsAddr *string
+	maxParallel int // of simulations; 0 = one per CPU
 	out         *outputs
 	live        *serve.LiveMetrics
 	place       followup.Placement
