@@ -53,7 +53,7 @@ func TestActivityWithoutMajority(t *testing.T) {
 		{"they never come back", 3, []string{down}, []time.Duration{0, 10}, "unknown: no operation succeeded for 16.1 s from 9.901 s on"},
 		{"they come back and elect a leader", 3, []string{down}, []time.Duration{0, 10, 17, 30}, "pass"},
 		{"a leader comes back, and the others elect one all that time", 3, []string{"fault 0 [10s 10s 13s 14s] kill leader nodes=(n1) took-effect"},
-			[]time.Duration{0, 10, 11, 14, 17, 30}, "unknown: only 1 operations succeeded in the recovery phase of 3.001 s"},
+			[]time.Duration{0, 10, 11, 14, 17, 30}, "unknown: only 1 operation succeeded in the recovery phase of 3.001 s"},
 		{"they come back and elect nobody until the next fault", 3, []string{down, "fault 1 [20s 20s 23s 24s] kill all nodes=(n1 n2 n3) took-effect"},
 			[]time.Duration{0, 10, 24, 30}, "unknown: only 0 operations succeeded in the recovery phase of 6 s"},
 		{"nothing happens at all", 3, []string{down}, nil, "unknown: only 0 operations succeeded, and 50 are needed for the verdicts to mean something"},

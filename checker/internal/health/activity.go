@@ -152,7 +152,7 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 		return a.ofList(f, w)
 	}
 	f.Need(doubt.TooFewOperations, history.Coverage{Name: "successful-operations", Needed: enoughOps, Got: total,
-		Gap: fmt.Sprintf("only %d operations succeeded, and %d %s", total, enoughOps, TooFewOperations)})
+		Gap: fmt.Sprintf("only %s succeeded, and %d %s", verdict.Count(total, "operation"), enoughOps, TooFewOperations)})
 	for _, kind := range a.tally.scarce(0) {
 		f.Doubt(doubt.TooFewOfAKind, "only %d of %d %s operations succeeded", a.tally.ok[kind], a.tally.all[kind], kind)
 	}
@@ -164,7 +164,8 @@ func (a *activity) Result(_ context.Context, w *check.Window) verdict.Result {
 	}
 	faults(f, a.met)
 	lost := a.progress.judge(f) // its doubts come last, so a result that names one has no other kind
-	summary := fmt.Sprintf("%d operations succeeded while the load ran, including late warm-up operations, and %d faults took effect", total, h.FaultCount())
+	summary := fmt.Sprintf("%s succeeded while the load ran, including late warm-up operations, and %s took effect",
+		verdict.Count(total, "operation"), verdict.Count(h.FaultCount(), "fault"))
 	if lost > 0 {
 		summary += fmt.Sprintf("; %s without a majority are not counted", certificate.Ago(lost))
 	}
@@ -180,7 +181,7 @@ func (a *activity) ofList(f *check.Findings, w *check.Window) verdict.Result {
 		a.met[&w.History.Faults[i]] = true
 	}
 	faults(f, a.met)
-	return f.Done(w.Stream.Ops, fmt.Sprintf("%d of the listed requests succeeded, and %d faults took effect", a.tally.total, w.History.FaultCount()), "")
+	return f.Done(w.Stream.Ops, fmt.Sprintf("%d of the listed requests succeeded, and %s took effect", a.tally.total, verdict.Count(w.History.FaultCount(), "fault")), "")
 }
 
 // expectedRefusal reports whether a refusal is the store's proper answer to a request that cleans up or has come too late. A workload

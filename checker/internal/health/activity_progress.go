@@ -156,7 +156,7 @@ func (p *progress) doubts(explained []period) (all []lull) {
 		limit time.Duration
 	}{{"quiet", max(lasting*p.tempo, p.timeAtOfferedRate())}, {"faulty", p.failoverTime()}, {"recovery", recovering * p.tempo}} {
 		if n, lasted := p.ok[phase.name], lasted[phase.name]; lasted >= phase.limit+p.timeForEnough() && n < enoughInPhase {
-			why := fmt.Sprintf("only %d operations succeeded in the %s phase of %s", n, phase.name, certificate.Ago(lasted))
+			why := fmt.Sprintf("only %s succeeded in the %s phase of %s", verdict.Count(n, "operation"), phase.name, certificate.Ago(lasted))
 			all = append(all, lull{doubt.IdlePhase, why})
 		}
 	}

@@ -49,7 +49,7 @@ func losses(node history.NodeID, s history.Survival) (all []string) {
 		all = append(all, fmt.Sprintf("%s lost %d of %d leases", node, s.LeasesLost, s.Leases))
 	}
 	if s.KeysReturned > 0 {
-		all = append(all, fmt.Sprintf("%s has %d keys that didn't exist at the start", node, s.KeysReturned))
+		all = append(all, fmt.Sprintf("%s has %s that didn't exist at the start", node, verdict.Count(int(s.KeysReturned), "key")))
 	}
 	if s.Served != s.Stored {
 		all = append(all, fmt.Sprintf("%s serves %d keys, but its database has %d", node, s.Served, s.Stored))
