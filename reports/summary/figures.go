@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"fmt"
 	"math"
 
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -28,4 +29,9 @@ func (s *Summary) Timed() bool { return s.Measured() && !s.Latency.Untimed && s.
 func (s *Summary) Throughput() float64 { return s.Latency.Rate(latency.All, latency.All) }
 
 // PerSecond writes a rate: "1,200/s".
-func PerSecond(rate float64) string { return claims.Thousands(int64(math.Round(rate))) + "/s" }
+func PerSecond(rate float64) string {
+	if rate < 10 { // rounding could turn a slow load into none
+		return fmt.Sprintf("%.2g/s", rate)
+	}
+	return claims.Thousands(int64(math.Round(rate))) + "/s"
+}

@@ -65,7 +65,7 @@ func (s *Summary) workloadParts() (parts []string) {
 	for _, w := range m.Workloads {
 		pace := "in a closed loop"
 		if w.Open {
-			pace = "at " + sayRate(w.Rate)
+			pace = "at " + PerSecond(w.Rate)
 		}
 		parts = append(parts, fmt.Sprintf("%s %s with %s", Clip(w.Name, 40), pace, sayClients(m.Only(m.FindWorkload(w.Name)))))
 	}
@@ -80,14 +80,6 @@ func areAlike(all []history.Workload) bool {
 		}
 	}
 	return true
-}
-
-// sayRate is PerSecond for a planned rate, which may be a fraction.
-func sayRate(rate float64) string {
-	if rate < 10 {
-		return fmt.Sprintf("%.2g/s", rate)
-	}
-	return PerSecond(rate)
 }
 
 func sayClients(m *history.Meta) string {
