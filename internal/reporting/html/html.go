@@ -35,12 +35,12 @@ func WriteFrom(w io.Writer, s *summary.Summary, folder string) error {
 		return fmt.Errorf("encode chart data: %w", err)
 	}
 	p := newPage(s, folder)
-	var more []string
+	more := []string{"report.js"}
 	if s.Timeline != nil {
 		if p.TimelineData, err = timelineData(s.Timeline, s.Steps); err != nil {
 			return fmt.Errorf("encode the timeline: %w", err)
 		}
-		more = []string{"story.css", "timeline.js"}
+		more = append(more, "story.css", "timeline.js")
 	}
 	if s.Work != nil {
 		more = append(more, "work.css")
@@ -61,7 +61,7 @@ type document struct {
 
 // write fills a page. library is the script it needs beside its own, if any, and more are further styles and scripts of its own.
 func write(w io.Writer, name, library string, page any, data []byte, more ...string) error {
-	own := map[string][]string{".css": {"uPlot.min.css", "report.css"}, ".js": {"language.js", "report.js"}}
+	own := map[string][]string{".css": {"uPlot.min.css", "report.css"}, ".js": {"language.js", "controls.js"}}
 	for _, part := range more {
 		own[path.Ext(part)] = append(own[path.Ext(part)], part)
 	}

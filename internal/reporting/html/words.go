@@ -174,6 +174,7 @@ var words = []struct{ Key, English, Chinese string }{
 	{"operation", "operation", "操作"},
 	{"count", "count", "数量"},
 	{"percentiles lead", "How long operations took, from their planned start or from sending. An operation without a response counts with the time that its client waited, so ≥ and △ mark values that may be higher. Rejected operations have no latency. On the horizontal axis, each step is ten times rarer.", "操作从计划开始或从发送到得到应答所用的时间。没有得到应答的操作，按客户端等待的时间计算，因此标有 ≥ 或 △ 的值可能更高。被拒绝的操作没有延迟。横轴上每一格的概率是前一格的十分之一。"},
+	{"only sent", "The curves describe the operations that were sent. Whitewater held back others, which may have been fast, so the table's lower bounds can be below the curves.", "曲线只描述已发送的操作。Whitewater 没有发送的其他操作可能很快，因此表中的下界可能低于曲线。"},
 	{"outcome", "outcome", "结果"},
 	{"class", "reason", "原因"},
 	{"first and last", "first and last", "首例与末例"},
