@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -87,6 +88,10 @@ func (f *foreignFlags) unused() (notes []string) {
 // importGarbagePercent bounds the garbage of an import. Most of what it keeps has no pointers, so collections are cheap.
 const importGarbagePercent = 33
 
+// importBallastBytes are allocated and never touched, so they take no memory. An import that keeps next to nothing would otherwise
+// collect after every megabyte that it reads.
+const importBallastBytes = 32 << 20
+
 // foreign reads a history that another tool recorded: a file, also a packed one, the folder of a Jepsen test, or that of
 // a report of etcd's robustness tests. It is nil if the command has no argument, or one that is none of these.
 func (a *app) foreign(args []string, flags *foreignFlags) (*history.Stream, error) {
@@ -128,6 +133,7 @@ func (a *app) foreign(args []string, flags *foreignFlags) (*history.Stream, erro
 	}
 	unused = nil
 	defer verdict.Collect(importGarbagePercent)()
+	defer runtime.KeepAlive(make([]byte, importBallastBytes))
 	imported, err := exchange.Open(flags.cmd.Context(), in, flags.options())
 	_, machine := errors.AsType[*fs.PathError](err)
 	switch {

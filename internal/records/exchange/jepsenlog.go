@@ -16,10 +16,10 @@ import (
 
 // The lines of Jepsen's log, of Maelstrom's console and of history.txt: the process, the type, the function, the value,
 // and perhaps the error, with white space between them. In a log they follow the name of the logger, and some versions
-// put a number in brackets between.
+// put a number in brackets between. The patterns end with the function, because matching a large value would be slow.
 var (
-	loggedLine = regexp.MustCompile(`^.*jepsen\.util(?::| -)?\s+(?:\[\s*\d+\s*\]\s*)?([^\s{\[(]\S*)\s+:(invoke|ok|fail|info)\s+:(\S+)(?:\s+(.*))?$`)
-	plainLine  = regexp.MustCompile(`^([^\s{\[(]\S*)\s+:(invoke|ok|fail|info)\s+:(\S+)(?:\s+(.*))?$`)
+	loggedLine = regexp.MustCompile(`^.*jepsen\.util(?::| -)?\s+(?:\[\s*\d+\s*\]\s*)?([^\s{\[(]\S*)\s+:(invoke|ok|fail|info)\s+:(\S+)`)
+	plainLine  = regexp.MustCompile(`^([^\s{\[(]\S*)\s+:(invoke|ok|fail|info)\s+:(\S+)`)
 )
 
 // datedLog is how a log begins whose lines have their time or level in brackets, which EDN would take for a vector.
@@ -77,8 +77,9 @@ func readLog(text io.Reader, in *importer) error {
 				in.forgetEvents()
 			}
 		}
-		if m := form.FindStringSubmatch(strings.TrimSpace(line)); m != nil && wrong == nil {
-			if err := in.addLine(m, number, !strings.HasSuffix(line, "\n")); err != nil {
+		trimmed := strings.TrimSpace(line)
+		if m := form.FindStringSubmatch(trimmed); m != nil && wrong == nil {
+			if err := in.addLine(m, trimmed[len(m[0]):], number, !strings.HasSuffix(line, "\n")); err != nil {
 				wrong = fmt.Errorf("line %d: %w", number, err)
 			}
 		}
@@ -122,10 +123,10 @@ func startsPlain(text []byte) bool {
 	return plainLine.Match(bytes.TrimSpace(first))
 }
 
-// addLine takes the parts of a line. One without a line end may be cut off.
-func (in *importer) addLine(m []string, line int, open bool) error {
+// addLine takes the matched parts of a line, and the rest of it. One without a line end may be cut off.
+func (in *importer) addLine(m []string, rest string, line int, open bool) error {
 	e := event{process: strings.TrimPrefix(m[1], ":"), kind: m[2], f: m[3], line: line}
-	r := &ednReader{text: m[4]}
+	r := &ednReader{text: rest}
 	e.value, _ = r.next()
 	if reason, ok := r.next(); ok {
 		e.reason = reason.String()

@@ -77,6 +77,9 @@ func readEDN(text io.Reader, in *importer) error {
 	}
 }
 
+// windowBytes is the least that is read at a time.
+const windowBytes = 256 << 10
+
 // slide drops the text that has been parsed, and at least doubles the rest. It reports whether there may be more.
 func (r *ednReader) slide(text io.Reader) (more bool, err error) {
 	line, rest := r.line(), r.text[r.at:]
@@ -84,9 +87,9 @@ func (r *ednReader) slide(text io.Reader) (more bool, err error) {
 		return false, &placed{line, errLongForm.Error()}
 	}
 	var window strings.Builder
-	window.Grow(2*len(rest) + chunkBytes)
+	window.Grow(2*len(rest) + windowBytes)
 	window.WriteString(rest)
-	_, err = io.CopyN(&window, text, int64(len(rest)+chunkBytes))
+	_, err = io.CopyN(&window, text, int64(len(rest)+windowBytes))
 	*r = ednReader{text: window.String(), newlines: line - 1}
 	if errors.Is(err, io.EOF) {
 		return false, nil
