@@ -118,7 +118,8 @@ var pagePattern = regexp.MustCompile(`\[(\w+=)?(.*?)\]`)
 func expandPage(page, store string) string {
 	return pagePattern.ReplaceAllStringFunc(page, func(bracketed string) string {
 		parts := pagePattern.FindStringSubmatch(bracketed)
-		return parts[1] + strings.Join(matches(store, parts[2]), "&"+parts[1])
+		names := strings.Join(matches(store, parts[2]), "&"+parts[1])
+		return parts[1] + strings.TrimSuffix(names, ".html") // a matrix is named after its page
 	})
 }
 

@@ -76,7 +76,7 @@ var rows = []row{
 	pageRow("/runs/RUN/zip", ofRun, storedRun, "/runs/[*/2*]/zip"),
 	pageRow("/api/runs/RUN/live", ofRun, storedRun, "/api/runs/[*/2*]/live"),
 	pageRow("/compare/page", "{12} runs", bothSides, "/compare/page?[base=*/*-a*]&[new=*/*-b*]"),
-	pageRow("/experiments", ofMatrix, storedMatrix, "/experiments"),
+	pageRow("/campaigns", ofMatrix, storedMatrix, "/campaigns"),
 	pageRow("/matrices/NAME/page", ofMatrix, storedMatrix, "/matrices/[matrix-*]/page"),
 	pageRow("/findings/page", ofHunt, storedHunt, "/findings/page"),
 }
