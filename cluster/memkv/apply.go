@@ -141,7 +141,8 @@ func (s *sim) read(req history.Request, now int64, skips map[int64]bool, res *hi
 		if req.Kind == history.Range {
 			res.Count++
 		}
-		if !req.CountOnly {
+		pageIsFull := req.Options == nil && req.Limit > 0 && int64(len(res.KVs)) > req.Limit
+		if !req.CountOnly && !pageIsFull {
 			res.KVs = append(res.KVs, kv)
 		}
 	}

@@ -203,6 +203,10 @@ func Read(v View, req *history.Request, res *history.Result) {
 		}
 		return
 	}
+	if s, ok := v.(*Store); ok && req.Limit > 0 {
+		s.readPage(req, res)
+		return
+	}
 	v.Scan(req.Key, req.End, func(kv history.KV) bool {
 		show(req, res, kv)
 		return true

@@ -29,6 +29,22 @@ func (s *Store) Get(key string) (history.KV, bool) {
 
 // Scan calls each for the keys of a range, in order, until it returns false.
 func (s *Store) Scan(key, end string, each func(history.KV) bool) {
+	s.scanKeys(key, end, func(k string) bool { return each(s.kvs[k]) })
+}
+
+// readPage answers a range with a limit. Each page counts all keys that follow it, and looking those up would take ten times as long.
+func (s *Store) readPage(req *history.Request, res *history.Result) {
+	s.scanKeys(req.Key, req.End, func(key string) bool {
+		if res.More {
+			res.Count++
+		} else {
+			show(req, res, s.kvs[key])
+		}
+		return true
+	})
+}
+
+func (s *Store) scanKeys(key, end string, each func(string) bool) {
 	if s.keys == nil {
 		s.keys = btree.NewG(32, func(a, b string) bool { return a < b })
 		for k := range s.kvs {
@@ -36,7 +52,7 @@ func (s *Store) Scan(key, end string, each func(history.KV) bool) {
 		}
 	}
 	s.keys.AscendGreaterOrEqual(key, func(k string) bool {
-		return (end == "\x00" || k < end) && each(s.kvs[k])
+		return (end == "\x00" || k < end) && each(k)
 	})
 }
 
