@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // The forms that are written.
@@ -89,15 +90,24 @@ func (n node) between(b []byte, open, end byte, each func(node, []byte) []byte, 
 // appendQuoted quotes with the escapes that EDN and JSON share.
 func appendQuoted(b []byte, text string) []byte {
 	b = append(b, '"')
-	for _, c := range text {
+	for text != "" {
+		plain := 0
+		for plain < len(text) && isPlainASCII(text[plain]) {
+			plain++
+		}
+		c, size := utf8.DecodeRuneInString(text[plain:])
+		b, text = append(b, text[:plain]...), text[plain+size:]
 		switch {
+		case size == 0:
 		case c == '"' || c == '\\':
 			b = append(b, '\\', byte(c))
 		case c < ' ' || c == 0x7f:
 			b = fmt.Appendf(b, `\u%04x`, c)
 		default:
-			b = append(b, string(c)...)
+			b = utf8.AppendRune(b, c)
 		}
 	}
 	return append(b, '"')
 }
+
+func isPlainASCII(c byte) bool { return c >= ' ' && c < 0x7f && c != '"' && c != '\\' }
