@@ -24,7 +24,7 @@ func (b *bench) provide(ctx context.Context, in *input) error {
 		return nil
 	}
 	dir := b.path(in.dir)
-	if _, err := os.Stat(dir + ".done"); err == nil {
+	if _, err := os.Stat(dir + ".done"); err == nil && in != simulator { // a change of the sources outdates the cache
 		return nil
 	}
 	if err := errors.Join(b.provide(ctx, in.needs), os.RemoveAll(dir), os.MkdirAll(dir, 0o755)); err != nil {
