@@ -16,10 +16,13 @@ const checksPage = "../docs/CHECKING.md"
 func TestViolationsAreListed(t *testing.T) {
 	rows := map[string]string{} // by check
 	for _, a := range anomalies {
-		seen := strings.ToUpper(a.Seen[:1]) + a.Seen[1:] + "."
-		for group := range strings.SplitSeq(a.kinds, "; ") {
+		meaning := a.Title + " | " + strings.ToUpper(a.Seen[:1]) + a.Seen[1:] + "."
+		for i, group := range strings.Split(a.kinds, "; ") {
 			name, kinds, _ := strings.Cut(group, ": ")
-			rows[name] += fmt.Sprintf("| `%s` | %s | %s |\n", strings.ReplaceAll(kinds, ", ", "`, `"), a.Title, seen)
+			rows[name] += fmt.Sprintf("| `%s` | %s |\n", strings.ReplaceAll(kinds, ", ", "`, `"), meaning)
+			if i == 0 { // the other checks link to this row
+				meaning = fmt.Sprintf("[%s](#%s)", a.Title, name)
+			}
 		}
 	}
 	for name, table := range rows {

@@ -117,24 +117,29 @@ response 1 [2ms] rev=2 put (x 1 create=2 mod=2 version=1) delete (x "" mod=2)`
 // The list of excuses in docs/reference/excuses.md is generated. WHITEWATER_UPDATE=1 rewrites it.
 func TestExcusesAreListed(t *testing.T) {
 	const head = "\n\n| excuse | check | reason |\n|---|---|---|\n"
-	tables := map[bool]string{true: "## The check passes" + head, false: "## The check is unknown" + head}
+	passing, unknown, guesses := "## The check passes"+head, "## The check is unknown"+head, "## Guesses"+head
 	for _, e := range excuse.All {
 		var checks []string
 		for group := range strings.SplitSeq(e.Symptoms, "; ") {
 			check, _, _ := strings.Cut(group, ": ")
 			checks = append(checks, check)
 		}
-		name, scope := "`"+e.Name+"`", ""
+		scope := ""
 		if e.Symptoms == "" {
 			checks = []string{"all checks of answers"}
-		}
-		if e.Guess {
-			name += " (a guess)"
 		}
 		if e.Etcd {
 			scope = strings.TrimSpace("; only etcd " + strings.Join(e.Releases, ", "))
 		}
-		tables[e.Passes()] += fmt.Sprintf("| %s | %s%s | %s |\n", name, strings.Join(checks, ", "), scope, e.Reason)
+		row := fmt.Sprintf("| `%s` | %s%s | %s |\n", e.Name, strings.Join(checks, ", "), scope, e.Reason)
+		switch {
+		case e.Passes():
+			passing += row
+		case e.Guess:
+			guesses += row
+		default:
+			unknown += row
+		}
 	}
-	tier.UpToDate(t, "../docs/reference/excuses.md", "excuses", tables[true]+"\n"+tables[false])
+	tier.UpToDate(t, "../docs/reference/excuses.md", "excuses", passing+"\n"+unknown+"\n"+guesses)
 }

@@ -95,13 +95,18 @@ func withShapesListed(doc string) string {
 	return strings.Replace(listed, "\n", "\n\n", 1)
 }
 
-// byShape returns the value of the default shape, then those of shapes with another value.
+// byShape returns the value of the default shape, then each other value with the shapes that have it.
 func byShape(f nemesis.Fault, of func(shape string) string) string {
 	text := of("")
+	listed := map[string]bool{text: true}
 	for _, shape := range f.Shapes {
-		if other := of(shape); other != of("") {
-			text += fmt.Sprintf("; %s: %s", shape, other)
+		value := of(shape)
+		if listed[value] {
+			continue
 		}
+		listed[value] = true
+		alike := slices.DeleteFunc(slices.Clone(f.Shapes), func(other string) bool { return of(other) != value })
+		text += fmt.Sprintf("; %s: %s", strings.Join(alike, ", "), value)
 	}
 	return text
 }

@@ -13,13 +13,15 @@ import (
 // experimentRow matches the rows of the fields that experiments write, and that users don't have to know.
 var experimentRow = regexp.MustCompile("(?m)^\\| \\**`timing\\.(hold|trace|branch|crash)\\b.*\n")
 
+// repeatedRow matches the rows of the fields that timing.branch shares with timing. The page names them in one sentence.
+var repeatedRow = regexp.MustCompile("(?m)^\\| `timing\\.branch\\.(calm|races|slow|late|sync)\\b.*\n")
+
 // docs/reference/scenario-files.md has the current table of fields. Those of experiments are on a page for maintainers.
 func TestReference(t *testing.T) {
-	const header = "| field | value | default | |\n|---|---|---|---|\n"
 	all := scenarioReference(Names{})
 	ofExperiments := strings.Join(experimentRow.FindAllString(all, -1), "")
 	tier.UpToDate(t, "../docs/reference/scenario-files.md", "fields", experimentRow.ReplaceAllString(all, ""))
-	tier.UpToDate(t, "../docs/maintainers/INTERNALS.md", "fields", header+ofExperiments)
+	tier.UpToDate(t, "../docs/maintainers/INTERNALS.md", "fields", fieldsHeader+repeatedRow.ReplaceAllString(ofExperiments, ""))
 }
 
 const targetPage = "../docs/reference/target-files.md"

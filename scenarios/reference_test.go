@@ -13,9 +13,11 @@ import (
 // scenarioReference returns the table of fields for docs/reference/scenario-files.md.
 func scenarioReference(names Names) string { return referenceTable("", table(Default(), names)) }
 
+const fieldsHeader = "| field | value | meaning |\n|---|---|---|\n"
+
 func referenceTable(prefix string, o object) string {
 	var b strings.Builder
-	b.WriteString("| field | value | default | |\n|---|---|---|---|\n")
+	b.WriteString(fieldsHeader)
 	reference(&b, prefix, o)
 	return b.String()
 }
@@ -23,11 +25,11 @@ func referenceTable(prefix string, o object) string {
 func reference(b *strings.Builder, prefix string, o object) {
 	for _, f := range o {
 		if inner, ok := f.value.(object); ok {
-			fmt.Fprintf(b, "| **`%s%s`** | | | %s |\n", prefix, f.name, f.doc)
+			fmt.Fprintf(b, "| **`%s%s`** | | %s |\n", prefix, f.name, f.doc)
 			reference(b, prefix+f.name+".", inner)
 			continue
 		}
-		fmt.Fprintf(b, "| `%s%s` | %s | %s | %s |\n", prefix, f.name, f.value.form(), shown(f.value), f.doc)
+		fmt.Fprintf(b, "| `%s%s` | %s | %s |\n", prefix, f.name, formAndDefault(f.value), f.doc)
 		if long, ok := f.value.(interface{ longForm() object }); ok {
 			reference(b, prefix+f.name+".", long.longForm())
 		}
@@ -37,13 +39,13 @@ func reference(b *strings.Builder, prefix string, o object) {
 	}
 }
 
-// shown returns a field's default value as text, or "".
-func shown(v value) string {
+// formAndDefault returns the form of a field's value, with its default unless that is empty, 0, false, or the only possible value.
+func formAndDefault(v value) string {
 	n := v.write()
-	if n == nil || n.Value == "" && len(n.Content) == 0 {
-		return ""
+	if n == nil || n.Value == "" && len(n.Content) == 0 || slices.Contains([]string{"0", "0s", "false", v.form()}, n.Value) {
+		return v.form()
 	}
-	return "`" + oneLine(n) + "`"
+	return fmt.Sprintf("%s; default: `%s`", v.form(), oneLine(n))
 }
 
 // hostsReference returns the table of fields of hosts files for docs/HOSTS.md.

@@ -20,12 +20,13 @@ func TestTable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table := "| workload | what it does | settings |\n|---|---|---|\n"
+	table := "Each is an open loop with the prefix `b/`. Unless its row says otherwise, `keys.key-size` and `keys.val-size` are 8.\n\n" +
+		"| workload | what it does | defaults |\n|---|---|---|\n"
 	for _, w := range workloads.All {
 		if strings.Contains(string(page), "<!-- "+w.Name+" -->") {
 			tier.UpToDate(t, referencePage, w.Name, settings(w)+"\n")
 		} else {
-			table += fmt.Sprintf("| `%s` | %s | %s |\n", w.Name, w.Doc, settings(w))
+			table += fmt.Sprintf("| `%s` | %s | %s |\n", w.Name, w.Doc, benchmarkDefaults(t, w))
 		}
 	}
 	tier.UpToDate(t, referencePage, "workloads", table)
@@ -46,6 +47,30 @@ func settings(w workloads.Workload) string {
 		text += ". Defaults: " + values
 	}
 	return text + "."
+}
+
+// benchmarkDefaults returns the defaults of a workload in the table, without those that the sentence above the table gives.
+func benchmarkDefaults(t *testing.T, w workloads.Workload) string {
+	if w.Closed || w.Prefix != "b/" {
+		t.Errorf("%s isn't an open loop with the prefix b/, so it needs a section of its own", w.Name)
+	}
+	p := w.Params
+	var all []string
+	if p.KeySize != 8 {
+		all = append(all, fmt.Sprintf("keys.key-size %d", p.KeySize))
+	}
+	if p.ValSize != 8 {
+		all = append(all, fmt.Sprintf("keys.val-size %d", p.ValSize))
+	}
+	p.KeySize, p.ValSize = 0, 0
+	if others := defaults(p); others != "" {
+		all = append(all, others)
+	}
+	text := strings.Join(all, ", ")
+	if weights := mix(w); weights != "" {
+		text += "; mix: " + weights
+	}
+	return text
 }
 
 func mix(w workloads.Workload) string {

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -55,14 +56,14 @@ var unsent = map[string]string{
 
 // apiIntroduction is the beginning of docs/maintainers/API.md.
 const apiIntroduction = "# Coverage of etcd's API\n\n" +
-	"This page shows which parts of etcd's API Whitewater tests. Use it to find a workload that sends the requests that your application depends on.\n" +
-	"For example, only the workload `api` sorts a range (`Range.sort_order`), so this command tests sorting:\n\n" +
+	"Use this page to find a workload that sends the requests that your application depends on. For example, only `api` sorts a range\n" +
+	"(`Range.sort_order`):\n\n" +
 	"```\n" +
 	"whitewater run --workload api\n" +
 	"```\n\n" +
-	"The tables of requests list every method and field, with the [workloads](../WORKLOADS.md) that set it to a value other than its default. The\n" +
-	"[last table](#answers) lists the fields of responses, with the [checks](../CHECKING.md) that judge them. Where an entry says \"none\", it gives the\n" +
-	"reason. A test generates this page from the requests that the workloads really send.\n"
+	"A test generates the tables from what the [workloads](../WORKLOADS.md) really send. A field counts as sent if it doesn't have its default value.\n" +
+	"A method or message covers all of its fields that aren't listed in another row. The [last table](#answers) lists the [checks](../CHECKING.md)\n" +
+	"that judge each response.\n"
 
 // docs/maintainers/API.md lists every field of every request, and the workloads that send it. The client sends what the workloads ask for to a server
 // that notes which fields are set.
@@ -303,6 +304,7 @@ func fieldsOf(method, at string, message protoreflect.MessageDescriptor) (all []
 func (w *wire) table(t *testing.T) string {
 	var b strings.Builder
 	used := map[string]bool{}
+	sentBy := map[string]string{} // by row
 	for _, service := range services {
 		found, err := protoregistry.GlobalFiles.FindDescriptorByName(service)
 		if err != nil {
@@ -330,6 +332,10 @@ func (w *wire) table(t *testing.T) string {
 					t.Errorf("%s is sent by %v, and listed as not sent", row, slices.Sorted(maps.Keys(sent)))
 				case !listed:
 					by = few(sent)
+				}
+				sentBy[row] = by
+				if parent := strings.TrimSuffix(row, path.Ext(row)); parent != row && sentBy[parent] == by {
+					continue
 				}
 				if same[by] == nil {
 					order = append(order, by)

@@ -49,7 +49,7 @@ var answerFields = []struct{ fields, checked string }{
 // answersTable returns the part of docs/maintainers/API.md about answers. It reports fields that are missing, and names that aren't needed.
 func answersTable(t *testing.T) string {
 	var b strings.Builder
-	b.WriteString("\n## Answers\n\nA row with the name of a message covers all of its fields that aren't listed in another row.\n\n| field | checked by |\n|---|---|\n")
+	b.WriteString("\n## Answers\n\n| field | checked by |\n|---|---|\n")
 	used := map[string]bool{}
 	for _, row := range answerFields {
 		names := strings.Fields(row.fields)
