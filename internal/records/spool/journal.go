@@ -3,6 +3,7 @@ package spool
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -89,6 +90,9 @@ func (j *Journal) store(records ...history.Record) []part {
 
 // Stream returns the history that consists of an outline and the journal. Like that of a run, it is in memory if it is short.
 func (j *Journal) Stream(ctx context.Context, outline history.History) (*history.Stream, error) {
+	if err := checkIDs(&outline); err != nil {
+		return nil, err
+	}
 	evidence := outline.Evidence
 	outline.Evidence = nil
 	parts := slices.Concat(j.flush(&j.ops), j.flush(&j.responses))
@@ -102,6 +106,25 @@ func (j *Journal) Stream(ctx context.Context, outline history.History) (*history
 		parts = append(parts, more...)
 	}
 	return j.stream(ctx, parts)
+}
+
+// checkIDs rejects an outline in which two faults or two watches have the same ID. A reader of JSON lines would take the second one for
+// an update of the first, so the checks would never see that the history is invalid.
+func checkIDs(outline *history.History) error {
+	faults, watches := map[int]bool{}, map[int]bool{}
+	for _, f := range outline.Faults {
+		if faults[f.ID] {
+			return fmt.Errorf("fault %d appears twice; give each fault its own ID", f.ID)
+		}
+		faults[f.ID] = true
+	}
+	for _, w := range outline.Watches {
+		if watches[w.ID] {
+			return fmt.Errorf("watch %d appears twice; give each watch its own ID", w.ID)
+		}
+		watches[w.ID] = true
+	}
+	return nil
 }
 
 // storeEvidence puts a member's evidence around the entries of its last log. Earlier logs belong to the outline, so they get theirs back.

@@ -75,9 +75,11 @@ func TestPiecesStaySmall(t *testing.T) {
 func TestOpenRejects(t *testing.T) {
 	export := longExport(3)
 	for text, want := range map[string]string{
-		export[:len(export)/2]:                   "the export is cut off",
-		strings.Replace(export, "put", "?", 1):   "line 3, column",
-		"# a comment\rp1 n1 [1ms 2ms] get x":     "line 1: a carriage return",
+		export[:len(export)/2]:                                   "the export is cut off",
+		strings.Replace(export, "put", "?", 1):                   "line 3, column",
+		"# a comment\rp1 n1 [1ms 2ms] get x":                     "line 1: a carriage return",
+		strings.Repeat("fault 3 [1s 1s 2s 2s] kill leader\n", 2): "fault 3 appears twice",
+		strings.Repeat("watch 4 n1 [0s 1s] observer key=x\n", 2): "watch 4 appears twice",
 		"p\x001\x00":                             "UTF-16",
 		"response 7 [1ms] rev=1 put (x 1 mod=1)": "watch 7, which no line above opens",
 	} {
