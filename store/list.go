@@ -27,6 +27,12 @@ type Entry struct {
 // Passed reports whether the run has a verdict, with the exit code 0.
 func (e Entry) Passed() bool { return e.Verdict != "" && e.ExitCode == 0 }
 
+// Hunts keep their folders beside those of the scenarios.
+const (
+	HuntsFolder = "hunts"
+	HuntFile    = "hunt.json" // the state of a hunt, in its folder
+)
+
 // List is every run under root, the newest first. A root that does not exist holds none.
 func List(root string) ([]Entry, error) {
 	folders, err := Folders(root)
@@ -61,8 +67,8 @@ func Folders(root string) ([]string, error) {
 func runsOf(folder string) (paths []string, err error) {
 	runs, err := os.ReadDir(folder)
 	for _, run := range slices.Backward(runs) {
-		if run.IsDir() && IsID(run.Name()) {
-			paths = append(paths, filepath.Join(folder, run.Name()))
+		if path := filepath.Join(folder, run.Name()); run.IsDir() && isRunFolder(path) {
+			paths = append(paths, path)
 		}
 	}
 	return paths, err
@@ -80,9 +86,19 @@ func entriesOf(folders []string) (entries []Entry) {
 // IsID reports whether a name has the form of a run's ID.
 func IsID(name string) bool { return idForm.MatchString(name) }
 
-// EntryOf is the entry of the run in a folder; false if its name is no run's.
+// isRunFolder goes by the name, except among the hunts: one with a four-digit seed has a name that looks like a run's ID.
+func isRunFolder(path string) bool {
+	if filepath.Base(filepath.Dir(path)) == HuntsFolder {
+		if _, err := os.Stat(filepath.Join(path, HuntFile)); err == nil {
+			return false
+		}
+	}
+	return IsID(filepath.Base(path))
+}
+
+// EntryOf is the entry of the run in a folder; false if it is not a run's folder.
 func EntryOf(path string) (Entry, bool) {
-	if !idForm.MatchString(filepath.Base(path)) {
+	if !isRunFolder(path) {
 		return Entry{}, false
 	}
 	e := Entry{ID: filepath.Base(path), Scenario: filepath.Base(filepath.Dir(path)), Path: path}

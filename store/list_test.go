@@ -235,3 +235,18 @@ func TestLatestWorked(t *testing.T) {
 		}
 	}
 }
+
+// The folder of a hunt is named after its time and its seed, which can look like the ID of a run.
+func TestPruneSparesHunts(t *testing.T) {
+	root := t.TempDir()
+	state := filepath.Join(root, HuntsFolder, "20261122T061500Z-1234", HuntFile)
+	if err := os.MkdirAll(filepath.Dir(state), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(state, []byte("{}"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if removed, err := Prune(root, Keep{}, time.Now()); err != nil || len(removed) != 0 {
+		t.Errorf("removed %v (%v)", removed, err)
+	}
+}

@@ -8,12 +8,9 @@ import (
 	"github.com/whitewater-kv/whitewater/store"
 )
 
-// HuntFile has the state of a hunt, in its directory.
-const HuntFile = "hunt.json"
-
 // IsStored reports whether a directory is that of a run or a hunt.
 func IsStored(dir string) bool {
-	return slices.ContainsFunc([]string{store.VerdictFile, HuntFile}, func(name string) bool {
+	return slices.ContainsFunc([]string{store.VerdictFile, store.HuntFile}, func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
 		return err == nil
 	})

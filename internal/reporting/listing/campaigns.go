@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/glob"
 	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // The kinds of campaigns.
@@ -83,7 +83,7 @@ type huntsReading struct {
 func (d *Directory) readHunts() (all []Campaign, err error) {
 	hunts := d.Hunts()
 	stamps := []Stamp{StampOf(hunts.Page())} // a replay of a finding changes only that
-	for _, file := range glob.In(hunts.Folder(), "*/"+runfiles.HuntFile) {
+	for _, file := range glob.In(hunts.Folder(), "*/"+store.HuntFile) {
 		stamps = append(stamps, StampOf(file))
 	}
 	if !slices.Equal(stamps, d.hunts.stamps) {

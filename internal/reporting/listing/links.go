@@ -55,7 +55,7 @@ func parseLink(href string) Link {
 		return link
 	}
 	link.File = address.Path
-	if parts := strings.SplitN(link.File, "/", 3); len(parts) == 3 && store.IsID(parts[1]) {
+	if parts := strings.SplitN(link.File, "/", 3); len(parts) == 3 && parts[0] != store.HuntsFolder && store.IsID(parts[1]) {
 		link.Run, link.File = parts[0]+"/"+parts[1], parts[2]
 	}
 	return link
@@ -87,11 +87,12 @@ func (d *Directory) Prune(keep store.Keep, now time.Time) ([]store.Entry, error)
 				link.Href = ""
 			}
 		})
-		switch {
-		case bytes.Equal(page, unlinked):
-		case file == hunts.Page() && hunts.HasHunts(): // it needs other commands, too
-			err = errors.Join(err, hunts.UpdatePage())
-		default:
+		if bytes.Equal(page, unlinked) {
+			continue
+		}
+		// The findings need other commands, too. If the hunts can't be read, their page only loses its links.
+		rewritten := file == hunts.Page() && hunts.HasHunts() && hunts.UpdatePage() == nil
+		if !rewritten {
 			err = errors.Join(err, campaign.Save(file, unlinked))
 		}
 	}

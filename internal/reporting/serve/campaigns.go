@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
+	"github.com/whitewater-kv/whitewater/store"
 )
 
 // campaignsPage lists the hunts with their findings, the matrices, and the comparisons.
@@ -64,12 +65,13 @@ func (s *site) findingsPage(w http.ResponseWriter, _ *http.Request) error {
 // huntFile sends a file from the folder of a hunt.
 func (s *site) huntFile(w http.ResponseWriter, r *http.Request) error {
 	name := path.Join(r.PathValue("hunt"), r.PathValue("file"))
+	missing := notFound("there is no file " + path.Join(store.HuntsFolder, name))
 	files, err := os.OpenRoot(s.directory.Hunts().Folder())
 	if err != nil {
-		return err
+		return missing
 	}
 	defer files.Close()
-	return sendFile(w, r, files, name, notFound("there is no file "+path.Join("hunts", name)))
+	return sendFile(w, r, files, name, missing)
 }
 
 func (s *site) matrix(w http.ResponseWriter, r *http.Request) error {

@@ -56,6 +56,7 @@ func (s *shop) matrix(name string, runs ...*store.Run) {
 func TestHunt(t *testing.T) {
 	s := open(t)
 	s.has(s.get("/campaigns", http.StatusOK), "There are no hunts", "whitewater hunt --store elsewhere")
+	s.get("/hunts/first/1-stale-read.yaml", http.StatusNotFound)
 	stale, lost := s.judged("hunt", "2026-11-22T06:15:00Z", "VIOLATION", 1), s.judged("hunt", "2026-11-22T06:16:00Z", "VIOLATION", 1)
 	s.judged("calm", "2026-11-22T06:17:00Z", "PASS", 0)
 	s.hunt("first", "violation", []string{"Stale read", "Lost write"}, stale, lost)
@@ -168,5 +169,34 @@ func TestPruneLeavesNoDeadLink(t *testing.T) {
 	}
 	if got := linked(); got != " "+newest.ID() {
 		t.Errorf("links to%s, want only %s", got, newest.ID())
+	}
+}
+
+// A hunt that can't be read doesn't keep its page from losing a dead link.
+func TestPruneBesideADamagedHunt(t *testing.T) {
+	s := open(t)
+	found := s.judged("hunt", "2026-11-22T06:14:00Z", "VIOLATION", 1)
+	s.hunt("first", "violation", []string{"Stale read"}, found)
+	directory := &listing.Directory{Root: s.root}
+	if err := directory.Hunts().UpdatePage(); err != nil {
+		t.Fatal(err)
+	}
+	s.write("hunts/first/hunt.json", "{")
+	if removed, err := directory.Prune(store.Keep{}, time.Now()); err != nil || len(removed) != 1 {
+		t.Fatalf("removed %v: %v", removed, err)
+	}
+	if page, err := os.ReadFile(directory.Hunts().Page()); err != nil || bytes.Contains(page, []byte(found.ID()+"/report.html")) {
+		t.Errorf("the page still links to the run (%v)", err)
+	}
+}
+
+// With a four-digit seed, the name of a hunt looks like the ID of a run.
+func TestAHuntIsNoRun(t *testing.T) {
+	s := open(t)
+	const name = "20261122T061400Z-1234"
+	s.hunt(name, "violation", []string{"Stale read"}, s.judged("hunt", "2026-11-22T06:15:00Z", "VIOLATION", 1))
+	s.has(s.get("/findings/page", http.StatusOK), `href="/hunts/`+name+`/1-stale-read.yaml"`)
+	if got := s.listed(""); got != "VIOLATION hunt" {
+		t.Errorf("the runs: %s", got)
 	}
 }

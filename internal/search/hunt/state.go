@@ -15,7 +15,6 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/records/runfiles"
 	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
@@ -35,8 +34,8 @@ type Store struct {
 
 const (
 	schema      = "whitewater/hunt/1"
-	huntsFolder = "hunts"
-	stateFile   = runfiles.HuntFile
+	huntsFolder = store.HuntsFolder
+	stateFile   = store.HuntFile
 	pageFile    = "findings.html"
 )
 
