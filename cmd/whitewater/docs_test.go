@@ -56,7 +56,7 @@ var (
 	placeholder = regexp.MustCompile(`\b[A-Z]{3,}\b|…`)
 	// needsMore matches commands that need what a test doesn't have: another machine, another release, a simulated run, the reader's files, or a reader.
 	needsMore = regexp.MustCompile(`--simulate|--base |--endpoints|--hosts|--kube|--etcd|--binary|--target|--client |upgrades|baseline|base new|chaos\.yaml|` +
-		`--maelstrom|--stop-at|stale\.txt|findings/|store/latest|compare \S+=|` +
+		`--maelstrom|--stop-at|stale\.txt|findings/| store/|compare \S+=|` +
 		`^whitewater (bisect|doctor|hunt|specimens (run|table)|etcd|serve|cluster|selftest|matrix run|target validate)|--power-cuts|power-cuts|[|>] *[a-z]`)
 	launches = regexp.MustCompile(`^whitewater (run|bench|claims|replay)\b`)
 )
