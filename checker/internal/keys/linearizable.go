@@ -27,7 +27,7 @@ func Linearizable(w *check.Window) check.Follower {
 	o.order = w.Ordering(o)
 	switch w.Limits.Porcupine {
 	case verdict.PorcupineAlso:
-		o.registers = opinion.Gather(w.Rules, w.Stream.Ops, opinion.Modest(w.History, w.Stream.Ops, w.Limits))
+		o.registers = opinion.Gather(w.Rules, w.Stream.Ops, opinion.Modest(w.History, w.Limits))
 	case verdict.PorcupineOnly:
 		o.registers = opinion.Gather(w.Rules, w.Stream.Ops, opinion.Whole(w.Limits))
 	}

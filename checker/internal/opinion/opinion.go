@@ -18,8 +18,8 @@ type Budget struct {
 
 // Modest returns the budget of a second opinion, which must add little to a run: a fifteenth of its duration. Of a long history,
 // Porcupine therefore only gets a sample of the keys.
-func Modest(h *history.History, ops int, lim verdict.Limits) Budget {
-	took := min(max(750*time.Millisecond, time.Duration(ops)*25*time.Microsecond), 2*time.Second) // an import has no load to go by
+func Modest(h *history.History, lim verdict.Limits) Budget {
+	took := 2 * time.Second
 	if h.Meta.LoadEnd > 0 && !h.Meta.Untimed {
 		took = max(250*time.Millisecond, (h.End()-h.Start())/15)
 	}
