@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker/internal/linearizable/component"
@@ -22,6 +23,7 @@ type part struct {
 func checkRegister(ctx context.Context, key string, steps []step, limitBytes int) ([]part, component.Verdict) {
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.call, b.call) })
 	seen := settle(steps)
+	steps = withoutCertainLosses(steps)
 	// A write of unknown outcome whose value was never seen can only explain a compare-and-swap that lost without showing to what.
 	needed := slices.DeleteFunc(slices.Clone(steps), func(s step) bool { return s.maybe && !seen[s.writes] })
 	parts, got := checkParts(ctx, split(key, needed), limitBytes)
@@ -71,6 +73,50 @@ func settle(steps []step) (seen map[value]bool) {
 		}
 	}
 	return seen
+}
+
+// withoutCertainLosses leaves out each compare-and-swap that lost without showing to what, if its expected value was certainly gone when it
+// returned. It fits into any order of the other steps at that moment, but Porcupine would try every subset of those that overlap.
+func withoutCertainLosses(steps []step) []step {
+	if !slices.ContainsFunc(steps, func(s step) bool { return s.differs }) {
+		return steps
+	}
+	gone := goneBy(steps)
+	return slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
+		at, known := gone[s.sees]
+		return s.differs && known && at < s.back
+	})
+}
+
+// goneBy returns by when values were replaced for good, as far as that is certain: they have one writer, and a later write has returned.
+func goneBy(steps []step) map[value]time.Duration {
+	firstReturn := make([]time.Duration, len(steps)+1) // of the writes from this step on
+	firstReturn[len(steps)] = verdict.Forever
+	writers := map[value]int{absent: 1}
+	for i, s := range slices.Backward(steps) {
+		writers[s.writes]++
+		firstReturn[i] = firstReturn[i+1]
+		if s.writes != none && !s.maybe {
+			firstReturn[i] = min(firstReturn[i], s.back)
+		}
+	}
+	gone := map[value]time.Duration{}
+	note := func(v value, at time.Duration) {
+		if earlier, known := gone[v]; v != none && writers[v] == 1 && (!known || at < earlier) {
+			gone[v] = at
+		}
+	}
+	for _, s := range steps {
+		if s.maybe || s.differs {
+			continue
+		}
+		later := sort.Search(len(steps), func(i int) bool { return steps[i].call > s.back })
+		note(cmp.Or(s.writes, s.sees), firstReturn[later])
+		if s.writes != none && s.writes != s.sees {
+			note(s.sees, s.back)
+		}
+	}
+	return gone
 }
 
 // leastSteps is the length of a part that is worth a search of its own.
