@@ -27,24 +27,28 @@ const effectsKey = "effects"
 func WriteEDN(ctx context.Context, w io.Writer, s *history.Stream) error {
 	out := bufio.NewWriter(w)
 	var b []byte
+	var visible checksum
 	index := 0
-	write := func(n node) error {
+	write := func(n node, isRecord bool) error {
 		n.items = append([]node{keyword("index"), number(int64(index))}, n.items...)
 		index++
+		if !isRecord {
+			visible.add(n)
+		}
 		b = append(n.edn(b[:0]), '\n')
 		_, err := out.Write(b)
 		return err
 	}
 	var now time.Duration
-	record := func(line string) error {
-		n := nemesisLine("record", now, nothing)
+	record := func(line string, value node) error {
+		n := nemesisLine("record", now, value)
 		n.items = append(n.items, keyword(ownRecord), quoted(line))
-		return write(n)
+		return write(n, true)
 	}
-	if err := record(history.ExportStart); err != nil {
+	if err := record(history.ExportStart, nothing); err != nil {
 		return err
 	}
-	if err := s.Text(ctx, false, func(line []byte) error { return record(string(line[:len(line)-1])) }); err != nil {
+	if err := s.Text(ctx, false, func(line []byte) error { return record(string(line[:len(line)-1]), nothing) }); err != nil {
 		return err
 	}
 	err := exported(ctx, s, func(e *half) error {
@@ -53,10 +57,10 @@ func WriteEDN(ctx context.Context, w io.Writer, s *history.Stream) error {
 		if e.op != nil && e.kind == "invoke" {
 			n.items = append(n.items, keyword(ownRecord), vector(number(int64(e.op.ID)), quoted(e.op.String())))
 		}
-		return write(n)
+		return write(n, false)
 	})
 	if err == nil {
-		err = record(history.ExportEnd)
+		err = record(history.ExportEnd, visible.node())
 	}
 	return cmp.Or(err, out.Flush())
 }

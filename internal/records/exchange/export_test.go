@@ -127,6 +127,34 @@ func TestWhole(t *testing.T) {
 	}
 }
 
+// Whoever changes a value in an export expects that value to be checked, and not the one in the record.
+func TestEditedExport(t *testing.T) {
+	h, err := history.ParseHistory("p0 n1 [1ms 2ms] put x 1 -> ok\np0 n1 [3ms 4ms] get x -> 1\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Ops[0].Request.Key = "not UTF-8: \xff\xfe"
+	var b bytes.Buffer
+	if err := WriteEDN(t.Context(), &b, h.Stream()); err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct{ from, to, read, note string }{
+		"unchanged":      {"", "", "1", ""},
+		"other spacing":  {", :", " :", "1", ""},
+		"CRLF":           {"\n", "\r\n", "1", ""},
+		"a changed read": {`:value ["x" 1]`, `:value ["x" 2]`, "2", "the export was edited"},
+	} {
+		back, notes, err := readText([]byte(strings.ReplaceAll(b.String(), c.from, c.to)), Dropped)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		said := strings.Join(notes, "\n")
+		if read := back.Ops[1].Result.KVs[0].Value; read != c.read || !strings.Contains(said, c.note) || c.note == "" && said != "" {
+			t.Errorf("%s: read %s, want %s; notes: %q", name, read, c.read, notes)
+		}
+	}
+}
+
 func TestRecordErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		`{:process 1 :type :invoke :f :read :whitewater [0 "get"]}`:                                        `line 1: :whitewater: column 1: expected a process such as "p1", found "get"`,

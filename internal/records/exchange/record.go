@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -13,12 +14,17 @@ type records struct {
 	ops, others int                // how many there are
 	bare        int                // invocations without one
 	text        history.TextReader // reads the others
+	visible     checksum           // of the maps that aren't only records
+	stated      node               // that checksum, as the export has it; exports of 0.7.0 and earlier have none
 }
 
 // record takes the operation map's :whitewater: a line, or an operation's number with its line. It reports whether the map
 // is no more than that.
 func (in *importer) record(op node) (alone bool, err error) {
 	own := op.get(ownRecord)
+	if own.kind != 's' && in.records.others > 0 {
+		in.records.visible.add(op)
+	}
 	switch {
 	case own.kind == 0:
 		if op.get("type").String() == "invoke" {
@@ -27,6 +33,9 @@ func (in *importer) record(op node) (alone bool, err error) {
 		return false, nil
 	case own.kind == 's':
 		in.records.others++
+		if own.text == history.ExportEnd {
+			in.records.stated = op.get("value")
+		}
 		for line := range strings.Lines(own.text) {
 			in.records.text.Line(line)
 		}
@@ -60,6 +69,13 @@ func (in *importer) own() (*history.History, error) {
 	h, err := r.text.End()
 	if err != nil {
 		return nil, unreadRecord(err)
+	}
+	if !r.stated.isNil() && r.stated.text != r.visible.node().text {
+		in.note("the export was edited, so its :%s fields are ignored: imported as plain Jepsen operations", ownRecord)
+		return nil, nil
+	}
+	if in.FailedCAS != Dropped || in.Order != Checked || cmp.Or(in.Initial, "nil") != "nil" {
+		in.note("--failed-cas, --initial, and --order have no effect: the :%s fields have the exact history", ownRecord)
 	}
 	return h, nil
 }
