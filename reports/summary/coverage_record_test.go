@@ -36,6 +36,15 @@ func TestCoverageRecordGaps(t *testing.T) {
 	}
 }
 
+// An unknown check mustn't hide that the checks which passed have only seen a part of the history.
+func TestAnIncompleteHistoryIsTheReason(t *testing.T) {
+	checks := []checker.Result{{Checker: "transactions", Verdict: checker.Unknown, Why: "a key is deleted"}, {Checker: "linearizable", Verdict: checker.Pass, Ops: 4}}
+	s := Summarise(&history.History{Meta: history.Meta{Incomplete: "line 236 and what follows it"}}, checks, Options{})
+	if want := "not everything was checked: line 236 and what follows it"; s.Exit != ExitUnknown || s.Reason != want {
+		t.Errorf("got %s: %s, want UNKNOWN: %s", s.Verdict, s.Reason, want)
+	}
+}
+
 func TestAGapRefutesOnlyItsOwnFault(t *testing.T) {
 	gap := &history.Coverage{Fault: "partition", At: time.Second, Needed: 1, Gap: "nothing was cut"}
 	h := &history.History{Meta: history.Meta{Coverage: []*history.Coverage{gap}}, Faults: []history.Fault{

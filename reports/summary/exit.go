@@ -264,10 +264,12 @@ func (s *Summary) unknownReason(h *history.History, f Findings) string {
 		return s.cut
 	case stall >= 0: // it explains why other checks have too little evidence
 		return "availability: " + s.Checks[stall].Why
+	case h.Meta.Incomplete != "" && s.count(checker.Skipped) == len(s.Checks):
+		return "nothing was checked: " + h.Meta.Incomplete
+	case h.Meta.Incomplete != "": // it also limits what the other checks' passes mean
+		return "not everything was checked: " + h.Meta.Incomplete
 	case s.first(checker.Unknown) != "":
 		return s.first(checker.Unknown)
-	case f.Safety == checker.Unknown && h.Meta.Incomplete != "":
-		return "nothing was checked: " + h.Meta.Incomplete
 	case f.Safety == checker.Unknown:
 		return "no check had anything to check"
 	}

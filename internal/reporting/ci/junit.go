@@ -118,7 +118,7 @@ func runCase(s *summary.Summary, rest *junit.Suite, class string) *junit.Case {
 			return nil
 		}
 	default:
-		if c.Error = why; s.Exit == summary.ExitUnknown && errors > 0 {
+		if c.Error = why; s.Exit == summary.ExitUnknown && errors > 0 && s.Meta.Incomplete == "" {
 			return nil
 		}
 	}
