@@ -32,7 +32,7 @@ var jsonMaps = format{
 			case errors.Is(err, io.EOF):
 				return nil
 			case errors.Is(err, io.ErrUnexpectedEOF):
-				return &placed{r.line(), err.Error() + ": " + cutOff}
+				return &placed{r.lastLine(), err.Error() + ": " + cutOff}
 			case err != nil:
 				return r.place(err)
 			}
@@ -80,6 +80,12 @@ func (r *jsonReader) line() int {
 	passed := r.uncounted.Next(int(r.decoder.InputOffset() - r.counted))
 	r.newlines, r.counted = r.newlines+bytes.Count(passed, []byte{'\n'}), r.counted+int64(len(passed))
 	return 1 + r.newlines
+}
+
+// lastLine is the number of the last line with any text, once the decoder has read all of it.
+func (r *jsonReader) lastLine() int {
+	line := r.line()
+	return line + bytes.Count(bytes.TrimRight(r.uncounted.Bytes(), " \t\r\n"), []byte{'\n'})
 }
 
 // place adds the line to an error. The decoder is still at the beginning of the value that has it.
