@@ -140,6 +140,9 @@ func (a *app) foreign(args []string, flags *foreignFlags) (*history.Stream, erro
 	case err == nil:
 		flags.close = imported.Close
 		a.notes(imported.Notes)
+		if !imported.Stream.Outline.Meta.HasTrait(traits.Imported) { // our own export, which has the exact history
+			unused = flags.unused()
+		}
 		return imported.Stream, nil
 	case errors.Is(file.err, io.ErrUnexpectedEOF):
 		return nil, usagef("%s is cut off, as when a test is killed; to check the rest, unpack it and remove its unfinished last line", name)

@@ -1,7 +1,6 @@
 package exchange
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -73,9 +72,6 @@ func (in *importer) own() (*history.History, error) {
 	if !r.stated.isNil() && r.stated.text != r.visible.node().text {
 		in.note("the export was edited, so its :%s fields are ignored: imported as plain Jepsen operations", ownRecord)
 		return nil, nil
-	}
-	if in.FailedCAS != Dropped || in.Order != Checked || cmp.Or(in.Initial, "nil") != "nil" {
-		in.note("--failed-cas, --initial, and --order have no effect: the :%s fields have the exact history", ownRecord)
 	}
 	return h, nil
 }
