@@ -20,9 +20,9 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// In a mixed load, each workload's count in verdict.json is that of etcd's own counter for the method that it calls.
+// In a mixed load, each workload's count in verdict.json is that of etcd's own counter for the method that it calls. The test isn't parallel,
+// because busy tests in the same process can keep its workers from running for the whole load.
 func TestMixedLoadEqualsTheCountersOfEtcd(t *testing.T) {
-	t.Parallel()
 	tier.Slow(t, "it starts a real cluster")
 	s, err := scenarios.Parse("mixed.yaml", []byte(`
 version: 1
