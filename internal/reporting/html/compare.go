@@ -43,7 +43,7 @@ type comparedRun struct {
 
 // WriteComparison writes the page of a comparison of two sets of runs.
 func WriteComparison(w io.Writer, c *compare.Comparison) error {
-	page := comparison{Comparison: c, Verdict: c.Word(), Tone: tone(c.Exit), Tolerance: fmt.Sprintf("%.3g %%", 100*c.Tolerance),
+	page := comparison{Comparison: c, Verdict: c.Word(), Tone: Tone(c.Exit), Tolerance: fmt.Sprintf("%.3g %%", 100*c.Tolerance),
 		Sides:  []side{{"base", about(c.Base, c.New), comparedRuns(c.Base)}, {"new", about(c.New, c.Base), comparedRuns(c.New)}},
 		Claims: comparedClaims(c.Claims), Curves: curveCharts(c), Flames: flamesOf(c)}
 	for _, r := range c.Rows {

@@ -72,7 +72,7 @@ func WriteMatrix(w io.Writer, m Matrix, folder string) error {
 	measured := m.measured()
 	m.Axes, m.Cells, m.Tables = axes(m), slices.Clone(m.Cells), inParts(m.Tables)
 	slices.SortStableFunc(m.Cells, worstFirst)
-	page := matrix{Matrix: m, Verdict: summary.Word(m.Exit), Tone: tone(m.Exit), Facts: matrixFacts(m), Measured: measured}
+	page := matrix{Matrix: m, Verdict: summary.Word(m.Exit), Tone: Tone(m.Exit), Facts: matrixFacts(m), Measured: measured}
 	for _, c := range m.Cells {
 		row := m.row(c, folder)
 		page.Rows = append(page.Rows, row)
@@ -121,7 +121,7 @@ func matrixFacts(m Matrix) []fact {
 }
 
 func (m Matrix) row(c MatrixCell, folder string) *matrixRow {
-	row := &matrixRow{Name: c.Name, Scenario: c.Scenario, Verdict: summary.Word(c.Exit), Tone: tone(c.Exit), Reason: c.Reason}
+	row := &matrixRow{Name: c.Name, Scenario: c.Scenario, Verdict: summary.Word(c.Exit), Tone: Tone(c.Exit), Reason: c.Reason}
 	row.Result = map[string]string{"good": "pass", "bad": "fail", "open": "unknown"}[row.Tone]
 	for _, path := range m.Axes {
 		row.Values = append(row.Values, c.Settings[path])

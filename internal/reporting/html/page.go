@@ -79,7 +79,7 @@ type tick struct {
 }
 
 func newPage(s *summary.Summary, folder string) *page {
-	p := &page{Summary: s, Tone: tone(s.Exit), Omission: s.Omission(), Doubt: s.Untrusted(), Untimed: s.Latency.Untimed, Glossary: glossary, Open: s.Latency.Paced().Open, Clock: clockWord(s)}
+	p := &page{Summary: s, Tone: Tone(s.Exit), Omission: s.Omission(), Doubt: s.Untrusted(), Untimed: s.Latency.Untimed, Glossary: glossary, Open: s.Latency.Paced().Open, Clock: clockWord(s)}
 	p.Facts, p.Cause = facts(s), newCauseView(s.Cause)
 	brief, full := result.BriefAndFull(s)
 	p.Overview = newOverview(s, brief, folder)
@@ -143,7 +143,8 @@ func clockWord(s *summary.Summary) string {
 	return "clock"
 }
 
-func tone(exit int) string {
+// Tone is the color of the verdict with this exit code: "good", "bad", or "open".
+func Tone(exit int) string {
 	switch exit {
 	case summary.ExitPass:
 		return "good"

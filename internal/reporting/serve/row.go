@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/html"
 	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -98,15 +99,10 @@ func words(verdict string, isRunning bool) string {
 
 // Tone is the color of the verdict: "good", "bad" or "open".
 func (r Run) Tone() string {
-	switch {
-	case r.Verdict == "":
+	if r.Verdict == "" {
 		return "open"
-	case r.ExitCode == summary.ExitPass:
-		return "good"
-	case r.ExitCode == summary.ExitViolation, r.ExitCode == summary.ExitClaim, r.ExitCode == summary.ExitInternal:
-		return "bad"
 	}
-	return "open"
+	return html.Tone(r.ExitCode)
 }
 
 // settingsShown is how many settings a row has before the reader asks for the others.
