@@ -96,15 +96,12 @@ func (r *retiring) groupOf(op *history.Op) (group *keyGroup) {
 	return group
 }
 
-// maxRanges limits the separable ranges that are searched with each batch of keys. With more, the whole history is searched at once.
-const maxRanges = 64
-
 func (r *retiring) learn(op *history.Op) {
 	separable := r.quiet.Add(op)
 	if isFinalRead(op) {
 		return
 	}
-	if separable && len(r.ranges) < maxRanges {
+	if separable && len(r.ranges) < certificate.MostSeparable {
 		r.ranges = append(r.ranges, op)
 		return
 	}

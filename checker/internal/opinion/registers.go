@@ -107,7 +107,7 @@ func (r *Registers) Add(op *history.Op) {
 		certificate.Named(req, func(key string) { r.of(key) }) // final ranges must not show it
 	case req.Kind == history.Range && op.Stage == history.Final && isPlain(req):
 		r.addFinal(op, s)
-	case separable && len(r.apart) < mostApart && !slices.ContainsFunc(res.KVs, r.isUnnamed):
+	case separable && len(r.apart) < certificate.MostSeparable && !slices.ContainsFunc(res.KVs, r.isUnnamed):
 		r.apart = append(r.apart, op)
 		r.addFinal(op, s)
 	case isRegisterRequest(req):
@@ -126,9 +126,6 @@ func (r *Registers) Add(op *history.Op) {
 		r.halve()
 	}
 }
-
-// mostApart limits the ranges before the final reads that become single reads, because each takes a pass over all steps.
-const mostApart = 64
 
 // isUnnamed reports whether no request has named a pair's key so far. One that does so later would miss this read.
 func (r *Registers) isUnnamed(kv history.KV) bool { return r.keys[kv.Key] == nil && r.keeps(kv.Key) }

@@ -28,6 +28,10 @@ type Ranges struct {
 	joined map[*history.Op]bool // those that were, until one did
 }
 
+// MostSeparable limits the ranges that a streaming check reads as single reads, because each one takes a pass over all keys. Further ones
+// join their keys. Final reads don't count, and aren't decided here: the load has ended by then, so their keys can't change.
+const MostSeparable = 64
+
 type openRange struct {
 	op     *history.Op
 	shared bool // it overlaps an operation that may have seen another state
