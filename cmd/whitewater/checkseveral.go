@@ -19,11 +19,12 @@ import (
 // checkSeveral checks histories and runs one after the other, and presents their results as a series. One that can't be checked is listed
 // with the reason. check gets a call of the program with just one of them.
 func (a *app) checkSeveral(out *outputs, args []string, check func(alone *app, arg string) (*reports.Summary, error)) error {
-	if err := refuse(out.cmd, "is only available for one history or run; check that one alone", "open"); err != nil {
+	const onlyForOne = "is only available for one history or run; check that one alone"
+	if err := refuse(out.cmd, onlyForOne, "open"); err != nil {
 		return err
 	}
-	if *out.copies["html"] != "" {
-		return usagef("--html is only available for one history or run; check that one alone")
+	if *out.copies["html"] != "" { // even if a variable has set it, because a script would expect the file
+		return usagef("--html %s", onlyForOne)
 	}
 	s := &series.Series{What: "check", Allow: *out.allow, Width: terminal.Detect(a.out, out.color.value, a.getenv).Width}
 	args = withoutRepeats(args)
