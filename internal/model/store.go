@@ -2,6 +2,7 @@ package model
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/google/btree"
 
@@ -13,6 +14,7 @@ type Store struct {
 	Revision int64
 	kvs      map[string]history.KV
 	keys     keyIndex // nil until a range is asked for: most histories ask for none
+	paged    *listing // of the last range with a limit; nil = a key has been added or deleted since
 }
 
 // NewStore returns an empty store.
@@ -32,16 +34,36 @@ func (s *Store) Scan(key, end string, each func(history.KV) bool) {
 	s.scanKeys(key, end, func(k string) bool { return each(s.kvs[k]) })
 }
 
-// readPage answers a range with a limit. Each page counts all keys that follow it, and looking those up would take ten times as long.
+// readPage answers a range with a limit.
 func (s *Store) readPage(req *history.Request, res *history.Result) {
-	s.scanKeys(req.Key, req.End, func(key string) bool {
+	keys := s.pagedKeys(req.Key, req.End)
+	for _, key := range keys {
 		if res.More {
-			res.Count++
-		} else {
-			show(req, res, s.kvs[key])
+			break
 		}
-		return true
-	})
+		show(req, res, s.kvs[key])
+	}
+	res.Count = int64(len(keys))
+}
+
+// listing has the keys of a range, in order.
+type listing struct {
+	key, end string
+	keys     []string
+}
+
+// pagedKeys returns the keys of a range, and keeps them for its next pages. Each page counts all keys that follow it, so scanning for each
+// one would take quadratic time.
+func (s *Store) pagedKeys(key, end string) []string {
+	if s.paged == nil || s.paged.end != end || key < s.paged.key {
+		s.paged = &listing{key: key, end: end}
+		s.scanKeys(key, end, func(k string) bool {
+			s.paged.keys = append(s.paged.keys, k)
+			return true
+		})
+	}
+	first, _ := slices.BinarySearch(s.paged.keys, key)
+	return s.paged.keys[first:]
 }
 
 func (s *Store) scanKeys(key, end string, each func(string) bool) {
@@ -74,12 +96,14 @@ func (s *Store) Apply(rev int64, changes []Change) {
 			delete(s.kvs, kv.Key)
 			if s.keys != nil {
 				s.keys.Delete(kv.Key)
+				s.paged = nil
 			}
 			continue
 		}
 		if s.keys != nil {
 			if _, known := s.kvs[kv.Key]; !known {
 				s.keys.ReplaceOrInsert(kv.Key)
+				s.paged = nil
 			}
 		}
 		s.kvs[kv.Key] = *kv
