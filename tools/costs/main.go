@@ -5,7 +5,8 @@
 //	go run -C tools ./costs -data /tmp/costs -rows 'check|export'
 //
 // Inputs are made when a row first needs them, and later calls with the same -data reuse them. The figures include the members that a command
-// starts; the memory is that of the largest process. Commands that build releases of etcd, or only repeat runs, have no row.
+// starts; the memory is that of the largest process. `etcd build`, `bisect`, and `specimens run` have no row, because they only compile etcd
+// and repeat runs.
 package main
 
 import (

@@ -42,8 +42,8 @@ func (b *bench) measure(ctx context.Context, r row) (cost, error) {
 	if err := b.provide(ctx, r.needs); err != nil {
 		return cost{}, err
 	}
-	if r.page != "" {
-		return b.fetch(ctx, r)
+	if r.keepsRunning {
+		return b.serve(ctx, r)
 	}
 	return b.run(ctx, r.args, r.exits...)
 }
@@ -90,8 +90,8 @@ func costOf(ended *os.ProcessState) cost {
 	return cost{ended.UserTime() + ended.SystemTime(), peak}
 }
 
-// fetch measures a server from its start until it has sent one page.
-func (b *bench) fetch(ctx context.Context, r row) (cost, error) {
+// serve measures a server from its start until it has printed its address, and sent the row's page if there is one.
+func (b *bench) serve(ctx context.Context, r row) (cost, error) {
 	serving, stop := context.WithCancel(ctx)
 	defer stop()
 	server := b.command(serving, r.args)
@@ -104,7 +104,7 @@ func (b *bench) fetch(ctx context.Context, r row) (cost, error) {
 		return cost{}, err
 	}
 	address, err := bufio.NewReader(stdout).ReadString('\n')
-	if err == nil {
+	if err == nil && r.page != "" {
 		err = get(strings.TrimRight(address, "/\n") + expandPage(r.page, b.path(r.needs.dir)))
 	}
 	stop()

@@ -13,6 +13,8 @@ type row struct {
 	args        string // of the command. A pattern is expanded, and the directory "scratch" is empty at its start
 	page        string // is fetched from the command, which is serve. See expandPage
 	exits       []int  // that are expected, if not just 0
+
+	keepsRunning bool // the command is interrupted when it has printed a line, and sent its page if it has one
 }
 
 const (
@@ -37,9 +39,14 @@ var rows = []row{
 	{name: "`target validate`", needs: raftStore, args: "target validate raft/new.yaml"},
 	{name: "`completion`", args: "completion bash"},
 	{name: "`doctor`", args: "doctor", exits: []int{0, 4, 5}},
+	{name: "`etcd list`", args: "etcd list"},
+	{name: "`specimens list`", args: "specimens list"},
 
 	{name: "`run`, default", input: "etcd", args: "run --seed 1 -q --store scratch", exits: undecided},
 	{name: "`bench`, default", input: "etcd", args: "bench --seed 1 -q --store scratch", exits: []int{0, 3, 4}},
+	{name: "`claims`", input: "one claim", args: "claims survives-all -q --store scratch", exits: undecided},
+	{name: "`selftest`", input: "planted errors in histories", args: "selftest --bugs=false --controls=false -q --store scratch"},
+	{name: "`cluster up`", input: "etcd", args: "cluster up --store scratch", keepsRunning: true},
 	{name: "`run`", input: ofRun, args: runArgs + " --store scratch", exits: undecided},
 	{name: "`bench`", input: "{10000} keys", args: "bench bench-reads --key-space-size {10000} --rate 200/s --duration 2s" + memkvArgs, exits: undecided},
 	{name: "`bench`, mixed load", input: "{2} s", exits: undecided,
@@ -65,6 +72,7 @@ var rows = []row{
 
 	{name: "`ls`", input: ofRuns, needs: manyRuns, args: "ls --store many"},
 	{name: "`prune --dry-run`", input: ofRuns, needs: manyRuns, args: "prune --dry-run --store many"},
+	{name: "`cleanup`", input: ofRuns, needs: manyRuns, args: "cleanup --store many"},
 	{name: "`compare`", input: "{12} runs", needs: twoSides, args: "compare sides/base sides/new --html scratch/compare.html", exits: undecided},
 
 	pageRow("/", ofRuns, manyRuns, "/"),
@@ -91,7 +99,7 @@ func importRow(format string) row {
 }
 
 func pageRow(name, size string, store *input, page string) row {
-	return row{name: "`serve " + name + "`", input: size, needs: store, args: "serve --addr 127.0.0.1:0 --store " + store.dir, page: page}
+	return row{name: "`serve " + name + "`", input: size, needs: store, args: "serve --addr 127.0.0.1:0 --store " + store.dir, page: page, keepsRunning: true}
 }
 
 const largerScale = 10
