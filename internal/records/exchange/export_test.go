@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -129,7 +130,7 @@ func TestWhole(t *testing.T) {
 
 // Whoever changes a value in an export expects that value to be checked, and not the one in the record.
 func TestEditedExport(t *testing.T) {
-	h, err := history.ParseHistory("p0 n1 [1ms 2ms] put x 1 -> ok\np0 n1 [3ms 4ms] get x -> 1\n")
+	h, err := history.ParseHistory("p0 n1 [1ms 2ms] put x 1 -> ok\np0 n1 [3ms 4ms] get x -> 1\np0 n1 [5ms 6ms] range a z -> ok (x 1) (y 1)\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,9 +143,16 @@ func TestEditedExport(t *testing.T) {
 		"unchanged":      {"", "", "1", ""},
 		"other spacing":  {", :", " :", "1", ""},
 		"CRLF":           {"\n", "\r\n", "1", ""},
-		"a changed read": {`:value ["x" 1]`, `:value ["x" 2]`, "2", "the export was edited"},
+		"a changed read": {`:value \["x" 1]`, `:value ["x" 2]`, "2", "the export was edited"},
+		"a changed time": {`:time 3000000`, `:time 3500000`, "1", "the export was edited"},
+		"reordered maps": {`{"x" 1, "y" 1}`, `{"y" 1, "x" 1}`, "1", ""},
+		"no nemesis":     {`(?m)^.*:nemesis.*\n`, "", "1", "the export was edited"},
 	} {
-		back, notes, err := readText([]byte(strings.ReplaceAll(b.String(), c.from, c.to)), Dropped)
+		from := regexp.MustCompile(c.from)
+		if !from.Match(b.Bytes()) {
+			t.Fatalf("%s: the export lacks %s", name, c.from)
+		}
+		back, notes, err := readText(from.ReplaceAllLiteral(b.Bytes(), []byte(c.to)), Dropped)
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}

@@ -69,7 +69,8 @@ func (in *importer) own() (*history.History, error) {
 	if err != nil {
 		return nil, unreadRecord(err)
 	}
-	if !r.stated.isNil() && r.stated.text != r.visible.node().text {
+	filtered := r.others == 0 // the checksum went with the nemesis's lines
+	if filtered || !r.stated.isNil() && r.stated.text != r.visible.node().text {
 		in.note("the export was edited, so its :%s fields are ignored: imported as plain Jepsen operations", ownRecord)
 		return nil, nil
 	}
