@@ -40,11 +40,29 @@ func Relink(page []byte, change func(*Link)) []byte {
 		case link == was:
 			return element
 		case link.Href == "":
-			return fmt.Appendf(nil, `<s title="The run was removed" data-zh-title="该运行已被删除">%s</s>`, text)
+			return struckOut(text)
 		case link.Target != "":
 			after = fmt.Appendf(nil, `%s target="%s"`, after, link.Target)
 		}
 		return fmt.Appendf(nil, `<a %shref="%s"%s>%s</a>`, before, html.EscapeString(link.Href), after, text)
+	})
+}
+
+func struckOut(markup []byte) []byte {
+	return fmt.Appendf(nil, `<s title="The run was removed" data-zh-title="该运行已被删除">%s</s>`, markup)
+}
+
+// replayCommand matches a command in one of our pages that needs a stored run, and captures that run's ID.
+var replayCommand = regexp.MustCompile(`<code>([^<]* replay ([^ <]+)[^<]*)</code>`)
+
+// strikeReplays strikes out the commands that replay the runs with some IDs.
+func strikeReplays(page []byte, ids map[string]bool) []byte {
+	return replayCommand.ReplaceAllFunc(page, func(element []byte) []byte {
+		parts := replayCommand.FindSubmatch(element)
+		if !ids[string(parts[2])] {
+			return element
+		}
+		return struckOut(parts[1])
 	})
 }
 
@@ -72,17 +90,17 @@ func linkedRuns(page []byte) (refs []string) {
 	return slices.Compact(refs)
 }
 
-// Prune is store.Prune, and also takes the links to the removed runs out of the pages of matrices and findings.
+// Prune is store.Prune, and also strikes out the removed runs' links and commands in the pages of matrices and findings.
 func (d *Directory) Prune(keep store.Keep, now time.Time) ([]store.Entry, error) {
 	removed, err := store.Prune(d.Root, keep, now)
-	gone := map[string]bool{}
+	gone, goneIDs := map[string]bool{}, map[string]bool{}
 	for _, e := range removed {
-		gone[Run{Entry: e}.Ref()] = true
+		gone[Run{Entry: e}.Ref()], goneIDs[e.ID] = true, true
 	}
 	hunts := d.Hunts()
 	for _, file := range append(matrixPages(d.Root), hunts.Page()) {
 		page := readRegular(file)
-		unlinked := Relink(page, func(link *Link) {
+		unlinked := Relink(strikeReplays(page, goneIDs), func(link *Link) {
 			if gone[link.Run] {
 				link.Href = ""
 			}

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -43,7 +44,9 @@ func (s *shop) hunt(name, verdict string, titles []string, runs ...*store.Run) {
 func (s *shop) matrix(name string, runs ...*store.Run) {
 	m := html.Matrix{What: "matrix <m>.yaml"}
 	for _, run := range runs {
-		m.Cells = append(m.Cells, html.MatrixCell{Scenario: "calm", Begun: true, Run: &summary.Summary{Report: run.File(reportFile)}})
+		result := &summary.Summary{Report: run.File(reportFile)}
+		result.Reproduce.Command = "whitewater replay " + run.ID() + " --store elsewhere"
+		m.Cells = append(m.Cells, html.MatrixCell{Scenario: "calm", Begun: true, Run: result})
 	}
 	var page bytes.Buffer
 	if err := html.WriteMatrix(&page, m, s.root); err != nil {
@@ -154,7 +157,7 @@ func TestPruneLeavesNoDeadLink(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, run := range []*store.Run{found, old, newest} {
-				if bytes.Contains(page, []byte(run.ID()+"/report.html")) || bytes.Contains(page, []byte("replay "+run.ID())) {
+				if bytes.Contains(page, []byte(run.ID()+"/report.html")) || regexp.MustCompile(`<code[^<]*replay `+run.ID()).Match(page) {
 					runs += " " + run.ID()
 				}
 			}
