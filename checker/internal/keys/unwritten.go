@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -134,7 +135,7 @@ func (u *unwritten) file(f *check.Findings) {
 	switch {
 	case u.failed != nil && u.failed.Result.Outcome == history.Fail:
 		kind, source = broken.FailedWrite, u.failed
-		why = fmt.Sprintf("whose write, op %d, was reported as failed (%s)", source.ID, source.Result.Error)
+		why = fmt.Sprintf("whose write, op %d, was reported as failed (%s)", source.ID, cmp.Or(source.Result.Error, "no reason given"))
 	case u.failed != nil:
 		kind, source = broken.FailedWrite, u.failed
 		why = fmt.Sprintf("although the comparison of op %d had ruled out that write", source.ID)

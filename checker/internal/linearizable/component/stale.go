@@ -223,7 +223,7 @@ func (s *Suspicion) why(possible bool) string {
 	case s.notSource == nil:
 		return saw + ", which was never written"
 	case s.notSource.Result.Outcome == history.Fail:
-		return fmt.Sprintf("%s, whose write, op %d, was reported as failed (%s)", saw, s.notSource.ID, s.notSource.Result.Error)
+		return fmt.Sprintf("%s, whose write, op %d, was reported as failed (%s)", saw, s.notSource.ID, cmp.Or(s.notSource.Result.Error, "no reason given"))
 	}
 	return fmt.Sprintf("%s, which %s wrote and replaced before it committed", saw, s.notSource.Name())
 }
