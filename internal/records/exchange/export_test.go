@@ -128,6 +128,28 @@ func TestWhole(t *testing.T) {
 	}
 }
 
+// A store that may lose writes isn't a register, so nothing that shows a loss may look like an operation on one.
+func TestExportOfALossyStore(t *testing.T) {
+	h, err := history.ParseHistory("p0 n1 [1ms 2ms] put x 1 -> ok\np0 n1 [3ms 4ms] get x -> absent\np0 n1 [5ms 6ms] cas x 1 2 -> lost\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Meta.Lossy = true
+	for judge, want := range map[string]string{"": "write read-lossy cas-lossy", "linearizable": "write read cas"} {
+		h.Meta.Judge = judge
+		var functions []string
+		err := exported(t.Context(), h.Stream(), func(e *half) error {
+			if e.kind == "invoke" {
+				functions = append(functions, e.f)
+			}
+			return nil
+		})
+		if got := strings.Join(functions, " "); err != nil || got != want {
+			t.Errorf("judged as %q: got %s (%v), want %s", judge, got, err, want)
+		}
+	}
+}
+
 // Whoever changes a value in an export expects that value to be checked, and not the one in the record.
 func TestEditedExport(t *testing.T) {
 	h, err := history.ParseHistory("p0 n1 [1ms 2ms] put x 1 -> ok\np0 n1 [3ms 4ms] get x -> 1\np0 n1 [5ms 6ms] range a z -> ok (x 1) (y 1)\n")

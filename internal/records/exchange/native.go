@@ -19,6 +19,7 @@ type native struct {
 // natives puts a history's operations into the words of others.
 type natives struct {
 	stale bool            // serializable reads may be
+	lossy bool            // the store may lose writes, and anything that reads may show that
 	bare  map[string]bool // the keys of holders whose locks hang on no lease
 	own   map[string]bool // names of locks and elections: under them, the store writes keys of its own
 	alone map[string]bool // keys that are read or written outside transactions
@@ -27,6 +28,7 @@ type natives struct {
 // newNatives reads a history once, for how its keys are used.
 func newNatives(ctx context.Context, s *history.Stream) (*natives, error) {
 	x := &natives{stale: s.Outline.Meta.Judge != "linearizable", bare: map[string]bool{}, own: map[string]bool{}, alone: map[string]bool{}}
+	x.lossy = x.stale && s.Outline.Meta.Lossy
 	return x, s.EachOp(ctx, func(op *history.Op) {
 		switch req := &op.Request; req.Kind {
 		case history.Campaign, history.Leader:
@@ -47,7 +49,7 @@ func newNatives(ctx context.Context, s *history.Stream) (*natives, error) {
 
 // weaker are in what ways a read says less than one of the newest values; with it as its function's end, other tools
 // leave it out.
-var weaker = []string{"-serializable", "-past", "-keys", "-count", "-limited", "-mixed"}
+var weaker = []string{"-serializable", "-past", "-keys", "-count", "-limited", "-mixed", "-lossy"}
 
 // weak reports whether a function is such a read.
 func weak(f string) bool {
@@ -120,6 +122,8 @@ func (n *native) both(value node) { n.asked, n.seen = value, value }
 // weakness is in what way a read says less than one of the newest values; "" if it does not.
 func (x *natives) weakness(req *history.Request, res *history.Result) string {
 	switch {
+	case x.lossy && (req.ReadOnly() || req.Kind == history.CAS || req.Kind == history.Txn):
+		return weaker[6]
 	case !req.ReadOnly():
 		return ""
 	case req.Serializable && x.stale:
