@@ -16,6 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/records/exchange"
+	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -79,6 +80,13 @@ func exportCommand(a *app) *cobra.Command {
 		s, err := a.history(cmd.Context(), *root, args, foreign)
 		if err != nil {
 			return err
+		}
+		if meta := &s.Outline.Meta; meta.Incomplete != "" {
+			if meta.HasTrait(traits.Imported) && (format.value == "elle" || format.value == "jepsen") {
+				return usagef("only a part of this history could be imported, and an export as %s would look like the whole; "+
+					"edn, jsonl, and text record the gap: %s", format.value, meta.Incomplete)
+			}
+			a.notes([]string{"the export is incomplete: " + meta.Incomplete})
 		}
 		out := a.data
 		if *file != "" {
