@@ -64,9 +64,11 @@ func (l *lists) judgeEffects(now time.Duration) {
 		}
 		e.compared++
 		between := slices.DeleteFunc(slices.Clone(e.calls), func(call *history.Op) bool { return call.Call > end })
+		overlap := second.Call <= first.Return // so either may have seen a fact later
 		for _, c := range listable.List(first.Result.Keys).Changes(second.Result.Keys) {
-			naming := slices.DeleteFunc(slices.Clone(between), func(call *history.Op) bool { return !listable.Names(call.Result.Keys).Explain(c) })
-			if !e.open.Explain(c) && !slices.ContainsFunc(naming, func(call *history.Op) bool { return call.Result.Outcome != history.Fail }) {
+			explains := func(names listable.Names) bool { return names.Explain(c) || overlap && names.Explain(c.Reversed()) }
+			naming := slices.DeleteFunc(slices.Clone(between), func(call *history.Op) bool { return !explains(call.Result.Keys) })
+			if !explains(e.open) && !slices.ContainsFunc(naming, func(call *history.Op) bool { return call.Result.Outcome != history.Fail }) {
 				l.fileChange(c, first, second, naming, between)
 				break
 			}

@@ -25,14 +25,18 @@ func (l *List) Add(name, owner, value string) { *l = append(*l, name, owner, val
 // Change is how a fact differs between two lists. A value of "" means that it is missing.
 type Change struct{ Name, Owner, From, To string }
 
+// Reversed returns the change from the second list to the first.
+func (c Change) Reversed() Change { return Change{c.Name, c.Owner, c.To, c.From} }
+
 // Changes returns what is different in a later list, by name.
 func (l List) Changes(later List) (all []Change) {
 	byName := map[string]Change{}
 	for side, list := range []List{l, later} {
 		for fact := range slices.Chunk(list[:len(list)/3*3], 3) {
 			c := byName[fact[0]]
-			if c.Name = fact[0]; side == 0 {
-				c.Owner, c.From = fact[1], join(c.From, fact[2])
+			c.Name, c.Owner = fact[0], fact[1]
+			if side == 0 {
+				c.From = join(c.From, fact[2])
 			} else {
 				c.To = join(c.To, fact[2])
 			}
