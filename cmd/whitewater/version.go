@@ -18,7 +18,7 @@ import (
 )
 
 // release is the version of the program; a build may add its commit.
-const release = "0.7.0"
+const release = "0.8.0"
 
 // program is the program's name and version, for reports.
 func program() string { return "whitewater " + release }
