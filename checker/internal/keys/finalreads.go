@@ -73,7 +73,7 @@ func (f *finalReads) add(op *history.Op) {
 		f.missed[strings.Clone(req.Key)] = append(f.missed[req.Key], read)
 	case req.Kind == history.Range && !op.Result.More:
 		f.lists = append(f.lists, finalList{read, strings.Clone(req.Key), strings.Clone(req.End)})
-	case req.Kind == history.Range && len(op.Result.KVs) > 0 && req.Options == nil: // a page lists the keys up to its last one
+	case req.Kind == history.Range && len(op.Result.KVs) > 0: // a page lists the keys up to its last one
 		last := op.Result.KVs[len(op.Result.KVs)-1].Key
 		f.lists = append(f.lists, finalList{read, strings.Clone(req.Key), last + "\x00"})
 	}
