@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/source/gomod"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
@@ -72,8 +72,9 @@ func build(t *testing.T, pkg string) (string, error) {
 	}
 	program := filepath.Join(t.TempDir(), "member")
 	home, name := gomod.Home(".", located)
-	cmd := exec.CommandContext(t.Context(), "go", "build", "-o", program, "--", name)
+	cmd := gocommand.New(t.Context(), "build", "-o", program, "--", name)
 	cmd.Dir = home
+	cmd.Env = append(cmd.Environ(), gocommand.BuildEnv()...)
 	if said, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("go build %s: %w\n%s", pkg, err, said)
 	}

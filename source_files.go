@@ -80,6 +80,7 @@ import "embed"
 //go:embed internal/machine/disk/*[^t].go
 //go:embed internal/machine/durable/*[^t].go
 //go:embed internal/machine/filelock/*[^t].go
+//go:embed internal/machine/gocommand/*[^t].go
 //go:embed internal/machine/images/*[^t].go internal/machine/images/cut.go
 //go:embed internal/machine/links/*[^t].go internal/machine/links/abort.go
 //go:embed internal/machine/netns/*[^t].go

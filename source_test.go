@@ -3,16 +3,17 @@ package whitewater
 import (
 	"io/fs"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // The source that the program carries has every file that simulations compile.
 func TestSourceIsComplete(t *testing.T) {
 	const module = "github.com/whitewater-kv/whitewater/"
 	const files = `{{$p := .ImportPath}}{{range .GoFiles}}{{$p}}/{{.}} {{end}}{{range .EmbedFiles}}{{$p}}/{{.}} {{end}}`
-	list := exec.Command("go", "list", "-tags=", "-deps", "-f", files, "./cmd/whitewater/simulated/...", "./cluster/etcd/member/server")
+	list := gocommand.New(t.Context(), "list", "-tags=", "-deps", "-f", files, "./cmd/whitewater/simulated/...", "./cluster/etcd/member/server")
 	list.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64")
 	out, err := list.Output()
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
@@ -70,7 +71,7 @@ const (
 // its first fault needs. It always ends early enough for -timeout. go test never reuses its result. The summary has all results.
 func Test(t *testing.T, c Config) *reports.Summary {
 	t.Helper()
-	avoidTestCache()
+	gocommand.AvoidTestCache()
 	if runner.IsFindingDirectory(c.Scenario) {
 		return c.testDirectory(t)
 	}

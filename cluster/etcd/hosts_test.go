@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clustertest"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/places/sites"
 )
 
@@ -49,6 +50,7 @@ func newHosts(t *testing.T) testHosts {
 }
 
 func (h testHosts) command(args ...string) *exec.Cmd {
+	gocommand.AvoidTestCache() // the script may have changed
 	cmd := exec.CommandContext(bounded(h.t), "../../tools/test-hosts.sh", args...)
 	cmd.Env = append(os.Environ(), "TEST_HOSTS="+h.dir, inHosts+"="+h.dir)
 	return cmd

@@ -11,14 +11,16 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/places/hosts/hoststest"
 )
 
-// goCaches lets the script's go command use this machine's module proxy and caches, and shares the programs that Whitewater builds.
+// goCaches lets the script's go command use this machine's module proxy and caches, and shares the programs that Whitewater builds. It
+// passes GOFLAGS on, because other compiler flags would compile every package again.
 func goCaches(ts *testscript.TestScript, neg bool, args []string) {
-	out, err := exec.Command("go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOPRIVATE").Output()
+	out, err := exec.Command("go", "env", "-json", "GOCACHE", "GOFLAGS", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOPRIVATE").Output()
 	ts.Check(err)
 	settings := map[string]string{}
 	ts.Check(json.Unmarshal(out, &settings))
@@ -77,6 +79,7 @@ func condition(name string) (bool, error) {
 func simulates(t *testing.T) {
 	t.Helper()
 	tier.Slow(t, "it builds a simulation")
+	gocommand.AvoidTestCache() // a subprocess may start the build
 	if !platform.Linux || runtime.GOARCH != "amd64" {
 		tier.Lacks(t, "Linux on amd64")
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -125,6 +126,7 @@ func accepted(t *testing.T, line string) (complete bool) {
 
 // shell runs a command line with further environment variables, and returns its exit code and what it printed.
 func shell(t *testing.T, dir, line string, env ...string) (code int, output string) {
+	gocommand.AvoidTestCache() // the command may build or run an example
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "exec "+line)
 	cmd.Dir, cmd.Env = dir, slices.Concat(os.Environ(), []string{"GITHUB_ACTIONS="}, env)
 	out, err := cmd.CombinedOutput()

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/stores/drivers"
 )
@@ -42,6 +43,7 @@ func TestMain(m *testing.M) {
 // begins with "etcd" launch real members.
 func TestStories(t *testing.T) {
 	t.Parallel()
+	gocommand.AvoidTestCache() // stories build and run the examples in subprocesses
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		UpdateScripts:       tier.Updating(),

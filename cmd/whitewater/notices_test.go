@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // The archives of a release carry the licence of every module in the program, of Go, and of the scripts in reports.
@@ -19,7 +20,7 @@ func TestNotices(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, &problems)
 	}
-	modules, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}}: {{end}}{{end}}", ".").Output()
+	modules, err := gocommand.New(t.Context(), "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}}: {{end}}{{end}}", ".").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,13 +8,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/source/gomod"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
@@ -92,8 +92,9 @@ func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, 
 		return path, nil
 	}
 	home, name := gomod.Home(dir, pkg)
-	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-tags="+strings.Join(tags, ","), "-o", path, "--", name)
+	cmd := gocommand.New(ctx, "build", "-buildvcs=false", "-tags="+strings.Join(tags, ","), "-o", path, "--", name)
 	cmd.Dir = home
+	cmd.Env = append(cmd.Environ(), gocommand.BuildEnv()...)
 	if said, err := cmd.CombinedOutput(); err != nil {
 		lines := strings.FieldsFunc(string(said), func(r rune) bool { return r == '\n' })
 		return "", &cluster.EnvironmentError{Doing: "build " + pkg, Err: cmp.Or(ctx.Err(), err), Tail: lines[max(0, len(lines)-10):]}

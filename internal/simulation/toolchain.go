@@ -6,14 +6,13 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/machine/filelock"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay"
 )
 
@@ -161,12 +160,10 @@ func (t *toolchain) plain(ctx context.Context, r recipe, args ...string) ([]byte
 // shownLines is how much of the go command's complaints an error has.
 const shownLines = 10
 
-// runGo returns the output of the go command. An interrupted one removes its own temporary files, so it gets the time to do so.
+// runGo returns the output of the go command.
 func runGo(ctx context.Context, program, folder string, env []string, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Dir, cmd.Env = folder, append(os.Environ(), env...)
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = 10 * time.Second
+	cmd := gocommand.At(ctx, program, args...)
+	cmd.Dir, cmd.Env = folder, slices.Concat(os.Environ(), gocommand.BuildEnv(), env)
 	var said bytes.Buffer
 	cmd.Stderr = &said
 	out, err := cmd.Output()

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // This file runs one real store with and without something that isn't the store's doing. A claim whose truth that can't change may be
@@ -86,7 +87,7 @@ func TestPairs(t *testing.T) {
 	tier.Slow(t, "it runs real stores")
 	tier.NeedsProgram(t, "redis-server")
 	program := filepath.Join(t.TempDir(), "whitewater")
-	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", program, "../../../cmd/whitewater").CombinedOutput(); err != nil {
+	if out, err := gocommand.New(t.Context(), "build", "-ldflags=-w", "-o", program, "../../../cmd/whitewater").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for name, p := range pairs {

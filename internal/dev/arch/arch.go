@@ -63,7 +63,7 @@ func judge(tree fs.FS) ([]string, error) {
 	var found []string
 	for _, s := range sources {
 		s.fakeTime = s.test && fake[s.dir]
-		for _, rule := range []func(*source) []string{imports, calls, sizes, shape, comments, values, messages, interfaces} {
+		for _, rule := range []func(*source) []string{imports, calls, builds, sizes, shape, comments, values, messages, interfaces} {
 			found = append(found, rule(s)...)
 		}
 	}

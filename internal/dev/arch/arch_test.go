@@ -35,6 +35,8 @@ func TestTeeth(t *testing.T) {
 		{"old rand", "store/x_test.go", `import "math/rand"`, "named stream"},
 		{"global rand", "store/x.go", "import \"math/rand/v2\"\nvar n = rand.IntN(3)", "rand.IntN: the global generator has no seed"},
 		{"renamed", "store/x.go", "import dice \"math/rand/v2\"\nvar n = dice.IntN(3)", "dice.IntN: the global generator"},
+		{"a build that the test cache can't see", "store/x_test.go", `var cmd = exec.Command("go", "build")`, "use package gocommand"},
+		{"one with any arguments", "store/x.go", `var cmd = exec.CommandContext(ctx, "go", args...)`, "use package gocommand"},
 		{"exit", "store/x.go", "import \"os\"\nfunc f() { os.Exit(1) }", "only a command ends the process"},
 		{"print", "store/x.go", "import \"fmt\"\nfunc f() { fmt.Println() }", "output goes to a passed writer"},
 		{"sleep", "store/x.go", "import \"time\"\nfunc f() { time.Sleep(1) }", "a sleep cannot be cancelled"},

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // embeddedRoots are the packages whose source the program needs at run time, with all that they import.
@@ -23,7 +23,7 @@ var embeddedRoots = []string{
 // compile while its list names a deleted file.
 func TestEmbeddedSourceIsUpToDate(t *testing.T) {
 	const root, file = "../../../", "source_files.go"
-	list := exec.CommandContext(t.Context(), "go", append([]string{"list", "-tags=", "-deps", "-json"}, embeddedRoots...)...)
+	list := gocommand.New(t.Context(), append([]string{"list", "-tags=", "-deps", "-json"}, embeddedRoots...)...)
 	list.Dir, list.Env = root, append(os.Environ(), "GOOS=linux", "GOARCH=amd64")
 	out, err := list.Output()
 	if err != nil {

@@ -43,8 +43,8 @@ var layers = []layer{
 		{dir: "internal/dev/example", extends: "reports"},
 		{dir: "internal/plans", imports: "history cluster workloads nemesis reports scenarios internal/fit internal/program internal/search/storm internal/seed " +
 			"internal/stores/traits internal/text"},
-		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/room internal/stores " +
-			"internal/program internal/source/gomod internal/text"},
+		{dir: "internal/fit", imports: "history cluster workloads nemesis checker scenarios internal/capability internal/machine/cache internal/machine/gocommand " +
+			"internal/machine/room internal/stores internal/program internal/source/gomod internal/text"},
 		{dir: "scenarios", imports: "history cluster internal/program internal/stores internal/text"},
 		{dir: "internal/reporting", extends: "reports"},
 		{dir: "reports", imports: "history checker internal/capability internal/findings internal/machine/delay internal/machine/sleep " +
@@ -78,7 +78,7 @@ var layers = []layer{
 		{dir: "internal/simulation/tracer", imports: "internal/machine/container internal/machine/signals internal/simulation/overlay"},
 		{dir: "internal/simulation/*", imports: "history cluster/levers"},
 		{dir: "internal/program", imports: "history internal/machine/sleep"},
-		{dir: "internal/source", imports: "internal/machine/cache"},
+		{dir: "internal/source", imports: "internal/machine/cache internal/machine/gocommand"},
 		{dir: "internal/machine", imports: "history cluster/levers internal/records internal/seed"},
 		{dir: "internal/capability", imports: "history"},
 	}},

@@ -8,12 +8,12 @@ import (
 	"go/token"
 	"go/types"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // The module and its tests have no type errors on the other platforms. Checking that takes seconds, whereas a build for each of
@@ -65,7 +65,7 @@ func (c typeChecker) check(platform string, args ...string) {
 
 // list returns the packages and their dependencies, each after those that it imports.
 func (c typeChecker) list(system, architecture string, args []string) (all []listedPackage) {
-	cmd := exec.CommandContext(c.t.Context(), "go", "list", "-C", "../../..", "-tags=", "-deps", "-json=ImportPath,Dir,DepOnly,GoFiles,ImportMap")
+	cmd := gocommand.New(c.t.Context(), "list", "-C", "../../..", "-tags=", "-deps", "-json=ImportPath,Dir,DepOnly,GoFiles,ImportMap")
 	cmd.Args = append(cmd.Args, args...)
 	cmd.Env = append(os.Environ(), "GOOS="+system, "GOARCH="+architecture, "CGO_ENABLED=0")
 	var said strings.Builder

@@ -2,12 +2,12 @@ package arch
 
 import (
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // Every test is in the fast tier or in the slow one.
@@ -24,7 +24,7 @@ func TestEveryTestIsReached(t *testing.T) {
 // The tools are a module of their own, which go test ./... doesn't enter.
 func TestTools(t *testing.T) {
 	tier.Slow(t, "it compiles another module")
-	if out, err := exec.CommandContext(t.Context(), "go", "test", "-C", "../../../tools", "./...").CombinedOutput(); err != nil {
+	if out, err := gocommand.New(t.Context(), "test", "-C", "../../../tools", "./...").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

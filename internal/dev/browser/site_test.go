@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/internal/reporting/serve"
 )
@@ -25,7 +26,7 @@ func newSite(t *testing.T) *site {
 	s := &site{dir: t.TempDir()}
 	s.root = filepath.Join(s.dir, "runs")
 	// The command's test program is the command if it has that name. Unlike the real one, it can run in virtual time.
-	if out, err := exec.CommandContext(t.Context(), "go", "test", "-c", "-o", filepath.Join(s.dir, "whitewater"), "../../../cmd/whitewater").CombinedOutput(); err != nil {
+	if out, err := gocommand.New(t.Context(), "test", "-c", "-o", filepath.Join(s.dir, "whitewater"), "../../../cmd/whitewater").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	s.call(t, 1, "hunt --target memkv --binary stale-read --simulate=false --workload register --nemesis none --seed 3 --budget 100ms -q")

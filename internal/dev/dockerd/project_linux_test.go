@@ -3,6 +3,7 @@
 package dockerd
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -15,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 const (
@@ -118,7 +120,7 @@ var buildPrograms = sync.OnceValue(func() (err error) {
 		return err
 	}
 	// The probe isn't static, so it needs the base image's dynamic linker and C library, as most servers do.
-	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", programDir, "../../../cmd/whitewater", "./testdata/probe").CombinedOutput()
+	out, err := gocommand.New(context.Background(), "build", "-ldflags=-w", "-o", programDir, "../../../cmd/whitewater", "./testdata/probe").CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%w\n%s", err, out)
 	}

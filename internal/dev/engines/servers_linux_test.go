@@ -3,6 +3,7 @@
 package engines
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // server is one of those in testdata.
@@ -65,6 +67,7 @@ func withVersion(t *testing.T, program string) string {
 
 func output(t *testing.T, program string, args ...string) string {
 	t.Helper()
+	gocommand.AvoidTestCache() // the programs read testdata
 	out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", program, err, out)
@@ -98,7 +101,7 @@ var buildProgram = sync.OnceValue(func() (err error) {
 	if err != nil {
 		return err
 	}
-	out, err := exec.Command("go", "build", "-ldflags=-w", "-o", programDir, "../../../cmd/whitewater").CombinedOutput()
+	out, err := gocommand.New(context.Background(), "build", "-ldflags=-w", "-o", programDir, "../../../cmd/whitewater").CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%w\n%s", err, out)
 	}

@@ -5,12 +5,13 @@ package environments
 import (
 	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // workspace is a directory in which a test calls the program under restrictions.
@@ -86,7 +87,7 @@ func sharedDir(t *testing.T, owner int) string {
 func build(t *testing.T, pkg, tags string) string {
 	t.Helper()
 	path := filepath.Join(sharedDir(t, os.Geteuid()), filepath.Base(pkg))
-	cmd := exec.CommandContext(t.Context(), "go", "build", "-C", moduleRoot, "-tags="+tags, "-ldflags=-w", "-o", path, pkg)
+	cmd := gocommand.New(t.Context(), "build", "-C", moduleRoot, "-tags="+tags, "-ldflags=-w", "-o", path, pkg)
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("build %s: %v\n%s", pkg, err, output)
 	}

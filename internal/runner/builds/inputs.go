@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/source/revision"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -76,7 +76,7 @@ func (in *Inputs) addProgram(ctx context.Context, dir, pkg string, tags []string
 		dir, pkg = filepath.Join(dir, pkg), "."
 	}
 	ask := func(args ...string) []byte {
-		cmd := exec.CommandContext(ctx, "go", args...)
+		cmd := gocommand.New(ctx, args...)
 		cmd.Dir = dir
 		cmd.Env = append(cmd.Environ(), "CGO_ENABLED=1")
 		out, _ := cmd.Output()

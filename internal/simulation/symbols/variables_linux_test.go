@@ -5,9 +5,10 @@ package symbols
 import (
 	"encoding/binary"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 func TestVariables(t *testing.T) {
@@ -16,7 +17,7 @@ func TestVariables(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "main.go"), []byte(source), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	program, build := filepath.Join(dir, "program"), exec.CommandContext(t.Context(), "go", "build", "-o", "program", "main.go")
+	program, build := filepath.Join(dir, "program"), gocommand.New(t.Context(), "build", "-o", "program", "main.go")
 	build.Dir = dir
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

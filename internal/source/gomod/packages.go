@@ -6,12 +6,13 @@ import (
 	"encoding/json"
 	"go/build"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // Home returns the directory in which the go command must build a package, and the package's name there. A package that is given by its
@@ -63,7 +64,7 @@ func inEnclosingModule(dir, importPath string) string {
 }
 
 func inRequiredModule(ctx context.Context, dir, importPath string) string {
-	list := exec.CommandContext(ctx, "go", "list", "-deps", "-json=Dir,Module", "--", importPath)
+	list := gocommand.New(ctx, "list", "-deps", "-json=Dir,Module", "--", importPath)
 	list.Dir = dir
 	out, err := list.Output()
 	if err != nil {

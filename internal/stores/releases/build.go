@@ -7,10 +7,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/cache"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 )
@@ -64,17 +66,14 @@ func Announce(say func(string), prefix, step string) (done func()) {
 	})
 }
 
-// goCommand runs the go command and returns its output. An interrupted go command removes its own temporary files, so it gets
-// the time to do so.
+// goCommand runs the go command and returns its output.
 func goCommand(ctx context.Context, dir string, args ...string) ([]byte, error) {
 	if _, err := exec.LookPath("go"); err != nil {
 		return nil, fmt.Errorf("%w: releases are built with Go; install it from https://go.dev/dl, or pass a downloaded etcd with --binary", err)
 	}
-	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd := gocommand.New(ctx, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off", "GO111MODULE=on", "CGO_ENABLED=0")
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = 10 * time.Second
+	cmd.Env = slices.Concat(os.Environ(), gocommand.BuildEnv(), []string{"GOFLAGS=-mod=mod", "GOWORK=off", "GO111MODULE=on", "CGO_ENABLED=0"})
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	err := cmd.Run()

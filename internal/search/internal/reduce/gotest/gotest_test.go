@@ -11,6 +11,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -79,7 +80,7 @@ func saved(t *testing.T, store string, lines ...string) string {
 // With WHITEWATER_TEST_ETCD, the path of a server, the test must also pass on it.
 func TestTestForEtcdCompiles(t *testing.T) {
 	tier.Slow(t, "it compiles a test")
-	cmd := exec.CommandContext(t.Context(), "go", "vet", saved(t, "etcd", everything...))
+	cmd := gocommand.New(t.Context(), "vet", saved(t, "etcd", everything...))
 	if etcd := os.Getenv("WHITEWATER_TEST_ETCD"); etcd != "" {
 		cmd.Args[1], cmd.Env = "test", append(os.Environ(), "ETCD="+etcd, "ENDPOINTS=")
 	}
@@ -102,7 +103,7 @@ func TestTestForAClientProgramFailsAndPasses(t *testing.T) {
 	if err := os.WriteFile(script, []byte(answering), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), "go", "test", "-c", "-o", binary, path).CombinedOutput(); err != nil {
+	if out, err := gocommand.New(t.Context(), "test", "-c", "-o", binary, path).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for value, want := range map[string]string{"1": `got: value "1"`, "2": "PASS"} {

@@ -1,0 +1,52 @@
+package gocommand
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+)
+
+// A test that runs the go command is never cached. Its neighbor is, which shows that the cache was in use.
+func TestABuildIsNeverCached(t *testing.T) {
+	tier.Slow(t, "it compiles a test")
+	for name, wantCached := range map[string]bool{"TestWithoutBuild": true, "TestWithBuild": false} {
+		var out []byte
+		for range 2 {
+			var err error
+			out, err = New(t.Context(), "test", "-vet=off", "-run", name, "./testdata/building").CombinedOutput()
+			if err != nil {
+				t.Fatalf("%v\n%s", err, out)
+			}
+		}
+		if cached := strings.Contains(string(out), "(cached)"); cached != wantCached {
+			t.Errorf("the second run of %s printed %q", name, out)
+		}
+	}
+}
+
+func TestCollectorSettings(t *testing.T) {
+	const gib = 1 << 30
+	for _, c := range []struct {
+		freeBytes  int64
+		processors int
+		want       string
+	}{
+		{24 * gib, 2, "GOGC=off GOMEMLIMIT=2048MiB"},
+		{15 * gib, 4, "GOGC=off GOMEMLIMIT=1536MiB"},
+		{4 * gib, 2, ""},
+		{32 * gib, 64, ""},
+		{0, 2, ""},
+	} {
+		if got := strings.Join(collectorSettings(c.freeBytes, c.processors), " "); got != c.want {
+			t.Errorf("%d GiB and %d processors: got %q, want %q", c.freeBytes/gib, c.processors, got, c.want)
+		}
+	}
+}
+
+func TestTheUsersMemoryLimitWins(t *testing.T) {
+	t.Setenv("GOMEMLIMIT", "500MiB")
+	if got := BuildEnv(); got != nil {
+		t.Errorf("got %q", got)
+	}
+}
