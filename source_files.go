@@ -51,7 +51,7 @@ import "embed"
 //go:embed harness/internal/faults/*[^t].go harness/internal/faults/checkpoint.go
 //go:embed harness/internal/final/*[^t].go harness/internal/final/checkpoint.go
 //go:embed harness/internal/footprint/*[^t].go
-//go:embed harness/internal/judge/*[^t].go
+//go:embed harness/internal/judge/*[^t].go harness/internal/judge/persist.go
 //go:embed harness/internal/live/*[^t].go harness/internal/live/newest.go
 //go:embed harness/internal/load/*[^t].go harness/internal/load/throughput.go
 //go:embed harness/internal/monitor/*[^t].go
@@ -112,6 +112,7 @@ import "embed"
 //go:embed internal/records/problems/*[^t].go
 //go:embed internal/records/spool/*[^t].go
 //go:embed internal/records/traffic/*[^t].go
+//go:embed internal/reporting/around/*[^t].go
 //go:embed internal/reporting/bounds/*[^t].go
 //go:embed internal/reporting/cause/*[^t].go internal/reporting/cause/text.go
 //go:embed internal/reporting/ci/*[^t].go internal/reporting/ci/junit.go
@@ -122,6 +123,7 @@ import "embed"
 //go:embed internal/reporting/metrics/*[^t].go
 //go:embed internal/reporting/pick/*[^t].go
 //go:embed internal/reporting/plots/*[^t].go internal/reporting/plots/plot.go internal/reporting/plots/throughput.go
+//go:embed internal/reporting/progress/*[^t].go
 //go:embed internal/reporting/result/*[^t].go internal/reporting/result/chart.go internal/reporting/result/result.go
 //go:embed internal/reporting/story/*[^t].go internal/reporting/story/text.go
 //go:embed internal/reporting/terminal/*[^t].go internal/reporting/terminal/result.go

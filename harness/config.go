@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/quota"
 	"github.com/whitewater-kv/whitewater/harness/internal/survey"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inventory"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -42,8 +42,8 @@ type Config struct {
 	Client   *clients.Program // sends the load's operations; nil = the driver's own client
 	// Generators is the number of processes that send the load; 0 or 1 = this one does. The program must call MaybeGenerate first in main.
 	Generators int
-	Schedule   nemesis.Schedule  // in place of the scenario's faults, for a replay; nil = the scenario's
-	Progress   terminal.Progress // nil = not shown
+	Schedule   nemesis.Schedule // in place of the scenario's faults, for a replay; nil = the scenario's
+	Progress   progress.Display // nil = not shown
 	// Began is called with the run's folder before anything is started in it.
 	Began func(*store.Run)
 	// Live is called with the new records, at least once a second; nil = not needed. An error ends the run.

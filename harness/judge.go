@@ -1,3 +1,5 @@
+//go:build !whitewater_noreports
+
 package harness
 
 import (
@@ -10,9 +12,6 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
-
-// Recorded is a run that was carried out, ready to be judged.
-type Recorded = judge.Recorded
 
 // Keep says when the members' data is kept with a run; its history always is.
 type Keep = judge.Keep

@@ -9,9 +9,11 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/harness/internal/faults"
+	"github.com/whitewater-kv/whitewater/harness/internal/judge"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/harness/internal/monitor"
 	"github.com/whitewater-kv/whitewater/harness/internal/quota"
@@ -24,7 +26,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // record launches the cluster, drives it, and ends it.
@@ -126,7 +127,7 @@ func (cfg Config) supervise(ctx context.Context, run *live.Run, programs *client
 	}
 	watched := monitor.Config{Scenario: cfg.Scenario, Progress: cfg.Progress, Live: cfg.Live, Streamed: cfg.Streamed}
 	if cfg.Scenario.Abort.Claims {
-		if watched.Claims, err = ParseClaims(cfg.Scenario.Claims); err != nil {
+		if watched.Claims, err = judge.ParseClaims(cfg.Scenario.Claims); err != nil {
 			return err
 		}
 	}
@@ -177,7 +178,7 @@ func (cfg Config) announcePace(run *live.Run, keys float64) {
 // waiting shows what keeps the load from beginning.
 func (cfg Config) waiting(what string) {
 	cfg.waits().Explained()
-	cfg.Progress.Event(0, summary.Clip(what, 300))
+	cfg.Progress.Event(0, verdict.ClipLine(what, 300))
 }
 
 // preparing shows how far a long step before the launch is.

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/writelog"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -69,6 +69,6 @@ func accountForLogs(run *store.Run, rec *history.Recorder) {
 	}
 	if len(names) > 0 {
 		rec.AddCoverage(history.Coverage{Check: "crashes", Name: "whole-logs", Needed: len(names), Optional: true,
-			Gap: "logs grew too large, so only their beginnings, ends, and crash reports are kept: " + summary.Clip(strings.Join(names, ", "), 200)})
+			Gap: "logs grew too large, so only their beginnings, ends, and crash reports are kept: " + verdict.ClipLine(strings.Join(names, ", "), 200)})
 	}
 }

@@ -3,7 +3,6 @@ package harness
 import (
 	"context"
 	"errors"
-	"io"
 
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/harness/internal/judge"
@@ -15,9 +14,12 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/winddown"
 	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/store"
 )
+
+// Recorded is a run that was carried out, ready to be judged.
+type Recorded = judge.Recorded
 
 // Run launches a cluster, carries out the scenario on it and ends the cluster; nothing is left but the run's folder. When
 // ctx ends, the load ends, and everything that proves how the run came out is still done. An error means that there is
@@ -31,12 +33,10 @@ func Run(ctx context.Context, cfg Config) (*Recorded, error) {
 		return nil, err
 	}
 	if cfg.Progress == nil {
-		if cfg.Progress, err = terminal.NewProgress("none", io.Discard, terminal.Style{}); err != nil {
-			return nil, err
-		}
+		cfg.Progress = progress.None
 	}
 	if !cfg.Simulated {
-		cfg.Progress = &live.Waits{Progress: cfg.Progress}
+		cfg.Progress = &live.Waits{Display: cfg.Progress}
 	}
 	resources, adjusted, err := cfg.reserve(ctx, &plan)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/judge"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
@@ -74,7 +75,7 @@ func TestLaunchFails(t *testing.T) {
 		return nil, &cluster.EnvironmentError{Doing: "launch n2", Err: errors.New("no such port")}
 	}}
 	s := small("register", 1)
-	r, err := Run(t.Context(), Config{Scenario: s, Driver: driver, Store: t.TempDir(), Progress: silence(t)})
+	r, err := Run(t.Context(), Config{Scenario: s, Driver: driver, Store: t.TempDir(), Progress: progress.None})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +91,7 @@ func TestUnwritableStore(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	_, err := Run(t.Context(), Config{Scenario: small("register", 1), Driver: memkv.Driver, Store: file, Progress: silence(t)})
+	_, err := Run(t.Context(), Config{Scenario: small("register", 1), Driver: memkv.Driver, Store: file, Progress: progress.None})
 	if err == nil || !strings.Contains(err.Error(), file) {
 		t.Errorf("%v", err)
 	}
@@ -108,20 +109,11 @@ func TestFullDisk(t *testing.T) {
 			}
 			return nil
 		}
-		r, err := Run(t.Context(), Config{Scenario: s, Driver: memkv.Driver, Store: t.TempDir(), Progress: silence(t), Live: full})
+		r, err := Run(t.Context(), Config{Scenario: s, Driver: memkv.Driver, Store: t.TempDir(), Progress: progress.None, Live: full})
 		if err != nil || !strings.Contains(r.Environment, "no space left") || r.History.Meta.LoadEnd > time.Minute {
 			t.Errorf("%v, %q, the load ended at %v", err, r.Environment, r.History.Meta.LoadEnd)
 		}
 	})
-}
-
-func silence(t *testing.T) terminal.Progress {
-	t.Helper()
-	progress, err := terminal.NewProgress("none", nil, terminal.Style{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return progress
 }
 
 // A program that forgets a field gets an error that names it. Progress may be left out.
@@ -170,7 +162,7 @@ func TestNoTimeForFaults(t *testing.T) {
 				}
 				schedule = append(schedule, nemesis.Step{At: at, For: time.Millisecond, Fault: "pause", Target: "follower"})
 			}
-			r, err := Run(t.Context(), Config{Scenario: s, Driver: memkv.Driver, Store: t.TempDir(), Schedule: schedule, Progress: silence(t)})
+			r, err := Run(t.Context(), Config{Scenario: s, Driver: memkv.Driver, Store: t.TempDir(), Schedule: schedule, Progress: progress.None})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -51,6 +51,13 @@ const (
 	CoversRepetitions, CoversControls = "repeated-trials", "control-trials"
 )
 
+// CoversTargets is the entry of a run whose leader is unknown, and UnaimedGap is its gap. It is optional for random faults. The harness
+// records a blocking one if the user has named the target.
+const (
+	CoversTargets = "fault-targets"
+	UnaimedGap    = "leader and follower faults hit arbitrary members, because the leader is unknown; add leader to the target file"
+)
+
 // The values of Fault.Purpose.
 const (
 	ForcesElection = "forced-election" // so that the next leader's replica can be read

@@ -98,6 +98,9 @@ type History struct {
 	extent extent // of the operations that an outline lacks
 }
 
+// HuntScenario is the name of every scenario that a hunt draws.
+const HuntScenario = "hunt"
+
 // Meta describes the run as a whole.
 type Meta struct {
 	Run         string    `json:"run,omitempty"`

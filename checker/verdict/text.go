@@ -1,9 +1,12 @@
 package verdict
 
 import (
-	"github.com/whitewater-kv/whitewater/internal/model"
-	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"regexp"
+	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/model"
+	"github.com/whitewater-kv/whitewater/internal/text/escape"
+	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
 // Count is a number with its noun.
@@ -43,4 +46,9 @@ func ClipText(recorded string, most int) string {
 	}
 	runes = runes[:len(runes)-max(equal-same, 0)]
 	return string(runes) + "…"
+}
+
+// ClipLine shortens a text to so many characters, and makes it one line that a terminal can show.
+func ClipLine(text string, most int) string {
+	return ClipText(escape.Terminal(strings.Join(strings.Fields(text), " ")), most)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
@@ -168,7 +169,7 @@ func shown(err error) string {
 	lines := strings.Split(err.Error(), "\n")
 	for i, line := range lines {
 		if len(line) > longestErrorLine {
-			lines[i] = summary.Clip(line, longestErrorLine)
+			lines[i] = verdict.ClipLine(line, longestErrorLine)
 		}
 	}
 	text := strings.Join(lines, "\n")

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // ciFiles keeps the files that a command line asks for in agreement with the exit code, however early the command ends. CI systems judge by
@@ -100,7 +100,7 @@ func verdictAlone(command string, code int, why string) *reports.Summary {
 	sum := reports.Summarise(&history.History{Meta: history.Meta{Scenario: command}}, nil, reports.Options{Program: program()})
 	lines := strings.Split(strings.TrimSpace(why), "\n")
 	for i := range lines {
-		lines[i] = summary.Clip(lines[i], 300)
+		lines[i] = verdict.ClipLine(lines[i], 300)
 	}
 	sum.Exit, sum.Verdict, sum.Details = code, reports.Word(code), lines[1:min(len(lines), 20)]
 	sum.Reason = cmp.Or(lines[0], command+" ended with the verdict "+sum.Verdict)

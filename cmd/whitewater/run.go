@@ -221,7 +221,7 @@ func (a *app) one(ctx context.Context, r *running, job campaign.Job, i *interrup
 func (r *running) conclude(recorded *harness.Recorded, job campaign.Job, undrawn []history.Coverage, signal int) reports.Options {
 	s := job.Scenario
 	if recorded.Space != nil {
-		r.space = r.space.Then(*recorded.Space)
+		r.space = r.space.Then(summary.Space(*recorded.Space))
 	}
 	notes, untested := r.notes.of(s.Name), slices.Concat(distinct.Append(r.untested.of(s.Name), r.untested.of(job.Name)...), undrawn)
 	r.experiment.CompareAndSwap(nil, new(recorded.Run.ID()))

@@ -1,8 +1,8 @@
 package plans
 
 import (
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -34,7 +34,7 @@ func keepsRate(s *scenarios.Scenario) bool {
 }
 
 // drawnByHunt reports whether a hunt has made a scenario. Stored scenarios only say so by their name, and must replay as they first ran.
-func drawnByHunt(s *scenarios.Scenario) bool { return s.Name == summary.HuntScenario }
+func drawnByHunt(s *scenarios.Scenario) bool { return s.Name == history.HuntScenario }
 
 // PeakRate returns the highest rate of some open loops together.
 func PeakRate(loads []Load) (total float64) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
@@ -186,7 +187,7 @@ func (o *Original) compareReplay(replay *store.Run, targetFile bool) error {
 	}
 	const shown = 600
 	line := func(text string) string {
-		return summary.Clip(cmp.Or(strings.TrimSpace(text), "(the history has ended)"), shown)
+		return verdict.ClipLine(cmp.Or(strings.TrimSpace(text), "(the history has ended)"), shown)
 	}
 	advice := "please report that as a bug in the simulator"
 	if targetFile {

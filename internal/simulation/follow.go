@@ -17,7 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
@@ -54,17 +54,17 @@ const (
 
 // follower runs the harness inside, and reads its news.
 type follower struct {
-	progress  terminal.Progress // nil = not shown
-	processor int               // on which it runs, or anyProcessor
-	halt      *Halt             // nil = there is none
-	unwatched atomic.Bool       // simulated time may stand still
-	heard     atomic.Int64      // how many lines
-	ops       atomic.Int64      // so far
-	at        atomic.Int64      // the simulated time of the last event
-	perOp     int64             // bytes of memory that each explains
-	allowance int64             // further bytes
-	stored    string            // the run's folder, as the simulation sees it; "" = it has none
-	worked    bool              // an operation was recorded
+	progress  progress.Display // nil = not shown
+	processor int              // on which it runs, or anyProcessor
+	halt      *Halt            // nil = there is none
+	unwatched atomic.Bool      // simulated time may stand still
+	heard     atomic.Int64     // how many lines
+	ops       atomic.Int64     // so far
+	at        atomic.Int64     // the simulated time of the last event
+	perOp     int64            // bytes of memory that each explains
+	allowance int64            // further bytes
+	stored    string           // the run's folder, as the simulation sees it; "" = it has none
+	worked    bool             // an operation was recorded
 	problem   *simulated.Problem
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -49,10 +49,10 @@ type Config struct {
 	Target   *target.Store       // of the scenario's target file; nil = it has none
 	// EtcdBuilds has a target for each of the scenario's OtherBuilds, if those are of etcd. A target file's are in Target.
 	EtcdBuilds []scenarios.Target
-	Store      string            // the folder of all runs
-	Schedule   nemesis.Schedule  // in place of the scenario's faults; nil = the scenario's
-	Progress   terminal.Progress // nil = not shown
-	Halt       *Halt             // nil = the run isn't halted; workers can't halt one
+	Store      string           // the folder of all runs
+	Schedule   nemesis.Schedule // in place of the scenario's faults; nil = the scenario's
+	Progress   progress.Display // nil = not shown
+	Halt       *Halt            // nil = the run isn't halted; workers can't halt one
 	// Began is called with the run's folder before anything is started in it.
 	Began func(*store.Run)
 

@@ -41,11 +41,13 @@ const (
 	withoutGRPC = "whitewater_nogrpc"
 	// withoutServer leaves out etcd's server. In a simulation, that is a program of its own.
 	withoutServer = "whitewater_noserver"
+	// withoutReports leaves out the code that judges a run and writes its reports. That happens outside of the simulation.
+	withoutReports = "whitewater_noreports"
 )
 
 var (
-	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC + "," + withoutServer}
-	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store", tags: withoutGRPC}
+	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC + "," + withoutServer + "," + withoutReports}
+	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store", tags: withoutGRPC + "," + withoutReports}
 	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
 )
 
@@ -103,7 +105,7 @@ func sourcesOfStore(s *scenarios.Scenario, store *target.Store, traced fit.Trace
 		all = append(all, named{inside.Client, source{title: "the client", folder: store.Folder, pkg: store.Simulate.Client}})
 	}
 	if store.Described.Is(described.GRPC) {
-		harness.tags = ""
+		harness.tags = withoutReports
 	}
 	if traced.Commands {
 		all = append(all, named{commandName, tracerSource})

@@ -209,7 +209,7 @@ func (s *Summary) buildParts() (parts []string) {
 	if len(s.builds.switches) == 0 {
 		return nil
 	}
-	parts = []string{Clip(s.builds.switches[0].From, 60) + " at first"}
+	parts = []string{verdict.ClipLine(s.builds.switches[0].From, 60) + " at first"}
 	for _, f := range s.Faults {
 		if len(f.Switches) == 0 {
 			continue
@@ -224,7 +224,7 @@ func (s *Summary) buildParts() (parts []string) {
 		if last != first {
 			when = "from " + first + ", the last of them from " + last
 		}
-		parts = append(parts, fmt.Sprintf("%s on %s %s", Clip(f.Switches[0].To, 60), verdict.NodeList(nodes), when))
+		parts = append(parts, fmt.Sprintf("%s on %s %s", verdict.ClipLine(f.Switches[0].To, 60), verdict.NodeList(nodes), when))
 	}
 	return parts
 }

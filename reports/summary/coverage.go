@@ -143,17 +143,10 @@ func (s *Summary) accountForFaults(h *history.History) {
 			Gap: fmt.Sprintf("%d of %s never ran", planned-len(s.Faults), spelling.Count(planned, "planned fault"))})
 	}
 	isUnaimed := func(f history.Fault) bool { return f.Unaimed }
-	if slices.ContainsFunc(h.Faults, isUnaimed) && !s.isBlockedBy(CoversTargets) {
-		s.cover(history.Coverage{Name: CoversTargets, Needed: 1, Optional: true, Gap: UnaimedGap})
+	if slices.ContainsFunc(h.Faults, isUnaimed) && !s.isBlockedBy(history.CoversTargets) {
+		s.cover(history.Coverage{Name: history.CoversTargets, Needed: 1, Optional: true, Gap: history.UnaimedGap})
 	}
 }
-
-// CoversTargets is the entry of a run whose leader is unknown, and UnaimedGap is its gap. It is optional for random faults. The harness
-// records a blocking one if the user has named the target.
-const (
-	CoversTargets = "fault-targets"
-	UnaimedGap    = "leader and follower faults hit arbitrary members, because the leader is unknown; add leader to the target file"
-)
 
 // accountForLoad adds how many operations were measured.
 func (s *Summary) accountForLoad(h *history.History) {

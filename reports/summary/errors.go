@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -35,7 +36,7 @@ func (t errorTally) add(op *history.Op) {
 	class := cmp.Or(op.Result.Error, "no reason given")
 	e := t[class]
 	if e == nil {
-		e = &errorCount{ErrorLine{Class: Clip(class, 100)}, Span{op.Call, op.Call}}
+		e = &errorCount{ErrorLine{Class: verdict.ClipLine(class, 100)}, Span{op.Call, op.Call}}
 		t[class] = e
 	}
 	e.Count++

@@ -58,7 +58,7 @@ func (s *Summary) errorWarnings() []string {
 		return []string{warning + " outside of faults and recoveries"}
 	}
 	class := mostCommon(byClass)
-	return []string{fmt.Sprintf("%s; most common: %s (%s)", warning, Clip(class, 60), claims.Thousands(byClass[class]))}
+	return []string{fmt.Sprintf("%s; most common: %s (%s)", warning, verdict.ClipLine(class, 60), claims.Thousands(byClass[class]))}
 }
 
 // mostCommon returns the key with the highest count, and of several, the first in the alphabet.
@@ -104,7 +104,7 @@ func (s *Summary) downtimeWarnings(h *history.History) (warnings []string) {
 		}
 		name := string(node)
 		if len(h.Meta.Endpoints) == len(h.Meta.Nodes) {
-			name += " (" + Clip(h.Meta.Endpoints[i], 60) + ")"
+			name += " (" + verdict.ClipLine(h.Meta.Endpoints[i], 60) + ")"
 		}
 		longest := slices.MaxFunc(spans, func(a, b Span) int { return cmp.Compare(a.Length(), b.Length()) })
 		warnings = append(warnings, fmt.Sprintf("%s was down or unresponsive %s", name, s.fromUntil(longest)))

@@ -49,7 +49,7 @@ func (s *Summary) overworked() string {
 	switch late := s.Latency.Slips.Quantile(.99); {
 	case f.ProgramCPUPeak > coreLimit:
 		return ourLimit + "a process of the client program used a whole core; start more of them with --conns, or use a faster program"
-	case f.programsBusy():
+	case programsBusy(f):
 		return ourLimit + fmt.Sprintf("the client programs used %.1f of %s; use a faster program, or a larger machine", f.ProgramCPU, spelling.Count(f.Cores, "core"))
 	case f.Cores > 0 && f.GeneratorCPU > shareLimit*float64(f.Cores):
 		return ourLimit + fmt.Sprintf("it used %.1f of %s; use a larger machine, or (with etcd) --generators on other --hosts", f.GeneratorCPU, spelling.Count(f.Cores, "core"))
@@ -60,7 +60,7 @@ func (s *Summary) overworked() string {
 }
 
 // programsBusy reports whether the client programs are the main reason why sending the load took too much of the machine.
-func (f Fidelity) programsBusy() bool {
+func programsBusy(f Fidelity) bool {
 	return f.ProgramCPU > f.GeneratorCPU && f.ProgramCPU+f.GeneratorCPU > shareLimit*float64(f.Cores)
 }
 

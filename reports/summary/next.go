@@ -178,7 +178,7 @@ func (s *Summary) deciding() (steps []Step) {
 		return []Step{{c.Replay, "tries again, once the target file's command starts the server itself, and not through a daemon such as Docker's"}}
 	case unknown(func(r *checker.Result) bool { return r.Doubt == "files-outside-data" }):
 		return []Step{{c.Replay, "tries again, once the store keeps its files in {data}, or compose.data lists their directories"}}
-	case s.isBlockedBy(CoversTargets), unknown(func(r *checker.Result) bool {
+	case s.isBlockedBy(history.CoversTargets), unknown(func(r *checker.Result) bool {
 		return r.Doubt == "ambiguous-response" || strings.HasPrefix(r.Doubt, "status.")
 	}):
 		return []Step{{c.Replay, "tries again, once you have corrected the target file"}}

@@ -25,7 +25,7 @@ func TestNext(t *testing.T) {
 	own := *calm
 	own.Meta.Client, own.Meta.ElectionTimeout = "client.py", 0
 	unaimed := *calm
-	unaimed.Meta.Coverage = []*history.Coverage{{Name: summary.CoversTargets, Needed: 1, Gap: summary.UnaimedGap}}
+	unaimed.Meta.Coverage = []*history.Coverage{{Name: history.CoversTargets, Needed: 1, Gap: history.UnaimedGap}}
 	withSkipped := append(example.Passed(calm), checker.Result{Checker: "bank", Verdict: checker.Skipped})
 	doubt := func(name string) []checker.Result { return []checker.Result{{Checker: "activity", Doubt: name}} }
 	unknown := func(why string) []checker.Result { return []checker.Result{{Checker: "linearizable", Why: why}} }

@@ -58,8 +58,8 @@ func (s *Summary) exitParts() (parts []string) {
 	}
 	slices.SortStableFunc(exits, func(a, b exit) int { return cmp.Compare(a.At, b.At) })
 	for _, x := range exits {
-		x.Words.Message, x.Words.Frames = Clip(x.Words.Message, 200), nil
-		parts = append(parts, fmt.Sprintf("%s at %s with %s (%s)", x.node, s.Moment(x.At), x.Quote(), Clip(x.Status, 60)))
+		x.Words.Message, x.Words.Frames = verdict.ClipLine(x.Words.Message, 200), nil
+		parts = append(parts, fmt.Sprintf("%s at %s with %s (%s)", x.node, s.Moment(x.At), x.Quote(), verdict.ClipLine(x.Status, 60)))
 	}
 	return parts
 }

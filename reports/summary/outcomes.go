@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/records/optext"
-	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/latency"
 )
 
@@ -68,7 +66,7 @@ func (s *Summary) outcomes(t *outcomeTally) []Outcome {
 	for _, row := range t.rows {
 		out = append(out, Outcome{
 			Op: latency.OpName(row.kind), Outcome: row.outcome, Class: row.class, Count: row.count,
-			First: Clip(s.Line(*row.first), 160), Last: Clip(s.Line(*row.last), 160),
+			First: verdict.ClipLine(s.Line(*row.first), 160), Last: verdict.ClipLine(s.Line(*row.last), 160),
 		})
 	}
 	rank := map[history.Outcome]int{history.OK: 0, history.Fail: 1, history.Unknown: 2}
@@ -77,11 +75,6 @@ func (s *Summary) outcomes(t *outcomeTally) []Outcome {
 			cmp.Compare(a.Class, b.Class))
 	})
 	return out
-}
-
-// Clip shortens a text to so many characters, and makes it one line that a terminal can show.
-func Clip(text string, most int) string {
-	return verdict.ClipText(escape.Terminal(strings.Join(strings.Fields(text), " ")), most)
 }
 
 // Line is an operation in a line of text: which, when, since the load's start, who, where, what.
@@ -105,7 +98,7 @@ func (s *Summary) line(op history.Op, asked, told string) string {
 	if when != "" {
 		when += "  "
 	}
-	return fmt.Sprintf("op %d  %sclient %d  %s  %s → %s", op.ID, when, op.Process, Clip(string(op.Answerer()), 60), Clip(asked, 120), Clip(told, 120))
+	return fmt.Sprintf("op %d  %sclient %d  %s  %s → %s", op.ID, when, op.Process, verdict.ClipLine(string(op.Answerer()), 60), verdict.ClipLine(asked, 120), verdict.ClipLine(told, 120))
 }
 
 // Clock names the moment from which all times count, in checkers' sentences too.

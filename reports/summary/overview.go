@@ -24,7 +24,7 @@ func SayOpinion(o *verdict.Opinion) string {
 	decided, keys := claims.Thousands(int64(o.Decided)), claims.Thousands(int64(o.Keys))
 	switch {
 	case o.Wrong != "":
-		return "finds no linearization for key " + Clip(o.Wrong, 60)
+		return "finds no linearization for key " + verdict.ClipLine(o.Wrong, 60)
 	case o.Decided == 0:
 		return "has no opinion: every key was beyond its limits"
 	case o.Alone:

@@ -101,7 +101,7 @@ func (t *retryTally) addRefusals(op *history.Op) {
 }
 
 func (t *retryTally) line(m *history.Meta) RetriesLine {
-	reason := Clip(strings.TrimPrefix(mostCommon(t.reasons), history.Unsent), 60)
+	reason := verdict.ClipLine(strings.TrimPrefix(mostCommon(t.reasons), history.Unsent), 60)
 	return RetriesLine{
 		Operations: t.operations, Attempts: t.attempts, Reason: reason, Unmeasured: m.UnmeasuredRetries, Writes: t.writes,
 		refused: t.refused[refusedAndRetried],

@@ -104,17 +104,17 @@ func (s *Summary) clusterParts() []string {
 	if m.Origin == "" && !m.Simulated {
 		return nil
 	}
-	parts := []string{Clip(m.System(), 80), verdict.Count(len(m.Nodes), "member")}
+	parts := []string{verdict.ClipLine(m.System(), 80), verdict.Count(len(m.Nodes), "member")}
 	switch {
 	case m.Origin == "existing":
-		parts = append(parts, "already running at "+Clip(strings.Join(m.Endpoints, ", "), 300))
+		parts = append(parts, "already running at "+verdict.ClipLine(strings.Join(m.Endpoints, ", "), 300))
 	case m.Simulated:
 		parts = append(parts, "started by Whitewater in simulated time")
 	default:
 		parts = append(parts, "started by Whitewater")
 	}
 	for _, setting := range m.Setup {
-		parts = append(parts, Clip(setting, 80))
+		parts = append(parts, verdict.ClipLine(setting, 80))
 	}
 	return parts
 }
@@ -131,10 +131,10 @@ func (s *Summary) loadParts() []string {
 		parts = append(parts, "each pinned to one member")
 	}
 	if m.Client != "" {
-		parts = append(parts, "sent by "+Clip(m.Client, 60))
+		parts = append(parts, "sent by "+verdict.ClipLine(m.Client, 60))
 	}
 	if m.Level != "" {
-		parts = append(parts, "level "+Clip(m.Level, 40))
+		parts = append(parts, "level "+verdict.ClipLine(m.Level, 40))
 	}
 	if m.Consistency == "s" && m.Level != "" { // "serializable" is etcd's term
 		parts = append(parts, "reads may be stale")
@@ -162,7 +162,7 @@ func (s *Summary) addedParts() (parts []string) {
 		parts = append(parts, verdict.Count(added.Probes, "request")+" of Whitewater's own around faults")
 	}
 	if added.LargestBytes > max(s.sent.valueBytes, smallProbe) {
-		parts = append(parts, fmt.Sprintf("the largest wrote %s to %s", units.Approximate(int64(added.LargestBytes)), Clip(s.sent.largestKey, 40)))
+		parts = append(parts, fmt.Sprintf("the largest wrote %s to %s", units.Approximate(int64(added.LargestBytes)), verdict.ClipLine(s.sent.largestKey, 40)))
 	}
 	if added.Watches > 0 {
 		parts = append(parts, "a watch of all keys at "+verdict.Count(added.Watches, "member"))
@@ -270,9 +270,9 @@ func (d *Document) fillScope(s *Summary) {
 	d.Target.Overrides = m.Overrides
 	if d.Elections = s.Elected; m.Workload != "" {
 		d.Load = &LoadLine{
-			Workload: Clip(m.Workload, 200), Client: Clip(m.Client, 200), Consistency: Clip(m.Consistency, 20),
+			Workload: verdict.ClipLine(m.Workload, 200), Client: verdict.ClipLine(m.Client, 200), Consistency: verdict.ClipLine(m.Consistency, 20),
 			Clients: m.Clients, MostClients: m.MostClients, AddedClients: m.AddedClients, Failover: m.Failover,
-			Level: Clip(m.Level, 40), LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(), Locks: len(s.sent.locks.names),
+			Level: verdict.ClipLine(m.Level, 40), LargestBytes: s.sent.valueBytes, Unloaded: s.unloaded(), Locks: len(s.sent.locks.names),
 		}
 	}
 	d.ByWorkload = s.workloadLines()
@@ -283,7 +283,7 @@ func (d *Document) fillScope(s *Summary) {
 		d.ByMember = map[string]MemberLine{}
 	}
 	for _, member := range s.byMember() {
-		d.ByMember[Clip(string(member.Node), 40)] = MemberLine{member.Sent, shareLine(member.Quiet), shareLine(member.Faulty)}
+		d.ByMember[verdict.ClipLine(string(member.Node), 40)] = MemberLine{member.Sent, shareLine(member.Quiet), shareLine(member.Faulty)}
 	}
 }
 

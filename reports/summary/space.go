@@ -3,25 +3,12 @@ package summary
 import (
 	"fmt"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 )
 
-// Space is what a benchmark did to the database of an existing cluster. The sizes are those of the member with the least room.
-type Space struct {
-	// BeforeBytes and AfterBytes are the sizes before the run and after its clean-up; 0 = the member doesn't report them.
-	BeforeBytes int64 `json:"before_bytes,omitempty"`
-	AfterBytes  int64 `json:"after_bytes,omitempty"`
-	// WrittenBytes is an upper estimate of the space that the run's writes take.
-	WrittenBytes int64 `json:"written_bytes"`
-	QuotaBytes   int64 `json:"quota_bytes"`
-	QuotaAssumed bool  `json:"quota_assumed,omitempty"` // the member reports no quota, so etcd's default was used
-	Revision     int64 `json:"revision"`                // of the store, after the clean-up
-	Stopped      bool  `json:"stopped,omitempty"`       // the load was ended, or not started, for lack of space
-	Alarm        bool  `json:"alarm,omitempty"`         // the cluster refuses writes, evicts keys, or is about to
-	InMemory     bool  `json:"in_memory,omitempty"`     // the sizes are those of the member's memory
-	// FittingValueBytes is a size of values with which a load that wasn't started would fit; 0 = there is none.
-	FittingValueBytes int64 `json:"fitting_value_bytes,omitempty"`
-}
+// Space is what a benchmark did to the database of an existing cluster, with the advice that follows from that.
+type Space around.Space
 
 // Then returns the space of two runs together. s may be nil.
 func (s *Space) Then(next Space) *Space {

@@ -13,6 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/machine/delay"
 	"github.com/whitewater-kv/whitewater/internal/machine/valuetrace"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 	"github.com/whitewater-kv/whitewater/internal/reporting/cause"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/internal/simulation/work"
@@ -155,30 +156,10 @@ type Options struct {
 }
 
 // Fidelity is what the harness measured of itself and of the machine.
-type Fidelity struct {
-	GCPauseMax   time.Duration
-	GeneratorCPU float64 // of this process, in cores
-	Cores        int
-	Steal        float64 // share of the usable CPUs' time that went to other machines, 0 to 1
-	FsyncP50     time.Duration
-	FsyncP99     time.Duration
-	// What processes used of the processors during the load, in cores; zeros = not measured.
-	AllCPU         float64 // all of them, on average
-	OtherCPU       float64 // other programs, on average
-	OtherCPUPeak   float64 // other programs, in the busiest second
-	ProgramCPU     float64 `json:",omitempty"` // the client programs
-	ProgramCPUPeak float64 `json:",omitempty"` // the busiest of their processes
-	// Delays says when the machine kept the run waiting; nil = it wasn't measured.
-	Delays *delay.Record `json:",omitempty"`
-}
+type Fidelity = around.Fidelity
 
 // Gauge is a member's metric before and after the run.
-type Gauge struct {
-	Node          history.NodeID
-	Name          string
-	Unit          string
-	Before, After float64
-}
+type Gauge = around.Gauge
 
 // Reproduce is what it takes to do it again.
 type Reproduce struct {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
 )
@@ -60,7 +61,7 @@ func AlignTable(t checker.Table, width int) []TableLine {
 
 // Cell clips or pads a text to exactly width columns.
 func Cell(text string, width int) string {
-	return layout.Pad(layout.Truncate(Clip(text, width), width, "…"), width)
+	return layout.Pad(layout.Truncate(verdict.ClipLine(text, width), width, "…"), width)
 }
 
 func lineWidth(wide []int, between int) int {

@@ -69,7 +69,7 @@ func (s *Summary) trust() []Trust {
 	}
 	if f.ProgramCPU > 0 {
 		out = append(out, Trust{Name: programCPU, Value: fmt.Sprintf("%.2f of %s", f.ProgramCPU, spelling.Count(f.Cores, "core")),
-			Limit: "≤ 50 %", OK: !f.programsBusy() && f.ProgramCPUPeak <= coreLimit, Gates: true,
+			Limit: "≤ 50 %", OK: !programsBusy(f) && f.ProgramCPUPeak <= coreLimit, Gates: true,
 			Doc: "above this, or if one process uses a whole core, the programs slow the measurement"})
 	}
 	out = append(out, s.machineTrust()...)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 )
 
@@ -28,7 +29,7 @@ func (t *unfamiliarTally) gaps() []history.Coverage {
 	if t.unfamiliar == 0 {
 		return nil
 	}
-	response := Clip(strings.TrimPrefix(t.first.Error, history.UnfamiliarAnswer), 200)
+	response := verdict.ClipLine(strings.TrimPrefix(t.first.Error, history.UnfamiliarAnswer), 200)
 	gap := fmt.Sprintf("the figures count unfamiliar responses as errors (%d of %d), such as `%s`", t.unfamiliar, t.all, response)
 	if t.first.Ambiguous() {
 		gap += fmt.Sprintf("; if that is wrong, put `%s` in the target file", t.first.Said.Ambiguous.IfServed)

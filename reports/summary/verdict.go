@@ -236,7 +236,7 @@ func VerdictWord(v checker.Verdict) string {
 func (s *Summary) Document() Document {
 	d := Document{
 		Schema: VerdictSchema, Run: s.Meta.Run, Scenario: s.Meta.Scenario, Seed: s.Meta.Seed, Verdict: s.Verdict, ExitCode: s.Exit,
-		Reason: Clip(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loopOf(s.Latency), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
+		Reason: verdict.ClipLine(s.Reason, 500), Details: s.Details, Expect: s.Expect, Warnings: s.Warnings, Loop: loopOf(s.Latency), Seconds: s.Latency.Length.Seconds(), Untimed: s.Latency.Untimed,
 		Known: s.Known, Accepted: s.Accepted, Checks: []CheckLine{}, Claims: []ClaimLine{}, Ops: map[string]OpLine{}, Latency: map[string]LatencySet{}, Faults: []FaultLine{},
 		Data: s.Meta.Data, WriteGap: s.WriteGap.Length().Seconds(), Members: s.usageLine(), Work: s.Work, Space: s.Space, Yield: s.Yield,
 		Retries: s.retries, Notes: s.notes, Errors: s.Errors[:min(len(s.Errors), storedErrors)],
@@ -252,7 +252,7 @@ func (s *Summary) Document() Document {
 	}
 	for _, r := range s.Checks {
 		line := CheckLine{Name: r.Checker, Result: VerdictWord(r.Verdict), Ops: r.Ops,
-			Keys: r.Keys, Seconds: r.Took.Seconds(), Detail: Clip(r.Why, 300)}
+			Keys: r.Keys, Seconds: r.Took.Seconds(), Detail: verdict.ClipLine(r.Why, 300)}
 		if c := s.firstOf(r); c != nil {
 			line.Counterexample, line.Title = c.Folder, c.Title
 		}
@@ -266,7 +266,7 @@ func (s *Summary) Document() Document {
 		d.Claims = append(d.Claims, ClaimLine{
 			Expr: c.Expr, Phase: c.Phase, Result: c.Verdict.String(), Value: number(c.Value, scale), Lo: number(c.Lo, scale),
 			AtLeast: c.AtLeast, AtMost: c.AtMost,
-			Hi: number(c.Hi, scale), Confidence: c.Confidence, N: c.N, Detail: Clip(c.Why, 200), File: c.File, Line: c.Line,
+			Hi: number(c.Hi, scale), Confidence: c.Confidence, N: c.N, Detail: verdict.ClipLine(c.Why, 200), File: c.File, Line: c.Line,
 		})
 	}
 	for _, op := range s.Latency.Ops {
@@ -302,7 +302,7 @@ func (s *Summary) Document() Document {
 	}
 	d.Title, d.Leaders = s.Title(), s.LeadersSeen
 	for i := range d.Coverage {
-		d.Coverage[i].Gap = Clip(d.Coverage[i].Gap, 500)
+		d.Coverage[i].Gap = verdict.ClipLine(d.Coverage[i].Gap, 500)
 	}
 	d.fill(s)
 	d.fillScope(s)
@@ -326,7 +326,7 @@ func (d *Document) fill(s *Summary) {
 		d.Target.Writes = "durable"
 	}
 	for _, pair := range s.Reproduce.Env {
-		d.Env[pair.Name] = Clip(pair.Value, 200)
+		d.Env[pair.Name] = verdict.ClipLine(pair.Value, 200)
 	}
 	for _, pair := range s.Reproduce.Versions {
 		if pair.Name == "target sha256" {
@@ -444,7 +444,7 @@ func (d *Document) dropDetails() {
 	d.Env, d.Details, d.ByMember, d.Errors, d.Target.Sites = nil, nil, nil, nil, nil
 	d.Checks, d.Claims = slices.Clone(d.Checks), slices.Clone(d.Claims)
 	for i := range d.Checks {
-		d.Checks[i].Detail = Clip(d.Checks[i].Detail, 60)
+		d.Checks[i].Detail = verdict.ClipLine(d.Checks[i].Detail, 60)
 	}
 	for i := range d.Claims {
 		d.Claims[i].Detail, d.Claims[i].File = "", ""

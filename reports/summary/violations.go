@@ -98,7 +98,7 @@ func (s *Summary) lead() int {
 		return -1
 	}
 	fitting := cause.Sightings
-	if cause.Lead.Crash != nil || s.Meta.Scenario == HuntScenario {
+	if cause.Lead.Crash != nil || s.Meta.Scenario == history.HuntScenario {
 		fitting = []symptom.Sighting{*cause.Lead}
 	}
 	return slices.IndexFunc(s.Counterexamples, func(c Counterexample) bool {
@@ -106,15 +106,12 @@ func (s *Summary) lead() int {
 	})
 }
 
-// HuntScenario is the name of every scenario that a hunt draws.
-const HuntScenario = "hunt"
-
 // Title names a violation: by its anomaly, or in a hunt as the hunt does. It is "" after other verdicts.
 func (s *Summary) Title() string {
 	switch c := s.Headline(); {
 	case c == nil:
 		return ""
-	case s.Meta.Scenario != HuntScenario:
+	case s.Meta.Scenario != history.HuntScenario:
 		return c.Title
 	}
 	return s.cause().Title
@@ -181,7 +178,7 @@ func anomalyOf(check, kind string) checker.Anomaly {
 // otherFindings names the further findings that a hunt lists for this run, beside the one in the title.
 func (s *Summary) otherFindings() (lines []string) {
 	for _, y := range s.Symptoms {
-		if s.Meta.Scenario == HuntScenario && y.Title != s.Title() {
+		if s.Meta.Scenario == history.HuntScenario && y.Title != s.Title() {
 			lines = append(lines, "this run reproduces the hunt's finding: "+y.Title)
 		}
 	}

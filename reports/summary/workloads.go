@@ -40,7 +40,7 @@ func (s *Summary) workloadLines() map[string]WorkloadLine {
 			count := func(o history.Outcome) int64 { return w.Count(latency.Filter{Op: op, Outcomes: []history.Outcome{o}}) }
 			line.Ops[op] = OpLine{OK: count(history.OK), Fail: count(history.Fail), Info: count(history.Unknown)}
 		}
-		lines[Clip(w.Name, 40)] = line
+		lines[verdict.ClipLine(w.Name, 40)] = line
 	}
 	return lines
 }
@@ -60,14 +60,14 @@ func loopOf(r *latency.Recording) string {
 func (s *Summary) workloadParts() (parts []string) {
 	m := &s.Meta
 	if areAlike(m.Workloads) {
-		return []string{"workload " + Clip(m.Workload, 200), sayClients(m)}
+		return []string{"workload " + verdict.ClipLine(m.Workload, 200), sayClients(m)}
 	}
 	for _, w := range m.Workloads {
 		pace := "in a closed loop"
 		if w.Open {
 			pace = "at " + PerSecond(w.Rate)
 		}
-		parts = append(parts, fmt.Sprintf("%s %s with %s", Clip(w.Name, 40), pace, sayClients(m.Only(m.FindWorkload(w.Name)))))
+		parts = append(parts, fmt.Sprintf("%s %s with %s", verdict.ClipLine(w.Name, 40), pace, sayClients(m.Only(m.FindWorkload(w.Name)))))
 	}
 	return parts
 }
@@ -111,7 +111,7 @@ func (s *Summary) flagValue(m *history.Meta, setting string) string {
 	if m == &s.Meta || len(s.Meta.Workloads) == 0 {
 		return setting
 	}
-	return Clip(m.Workload, 40) + "=" + setting
+	return verdict.ClipLine(m.Workload, 40) + "=" + setting
 }
 
 // shortestOfClients returns the workload in which most operations have waited for a client, or the whole load if its workloads are alike.

@@ -11,13 +11,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
 
@@ -89,7 +89,7 @@ func (c commands) output(p *procs.Process) (lines []string) {
 		return []string{"(the output may show your data, so it isn't kept without --reveal)"}
 	}
 	for _, line := range p.Tail(outputLines) {
-		lines = append(lines, summary.Clip(c.redactor.Redact(line), outputWidth))
+		lines = append(lines, verdict.ClipLine(c.redactor.Redact(line), outputWidth))
 	}
 	return lines
 }

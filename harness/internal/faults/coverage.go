@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // stormCoverage counts the writes that a storm has put at risk. A storm that meets no working store tests nothing.
@@ -60,6 +59,6 @@ func (in *Injector) accountForStorm(f *history.Fault) {
 // accountForAim keeps a run from passing if the user has asked for a fault of the leader or a follower, and the leader is unknown.
 func (in *Injector) accountForAim(f *history.Fault) {
 	if f.Unaimed && in.run.Choices.NamesRoles && !in.unaimed.Swap(true) {
-		in.run.Rec.AddCoverage(history.Coverage{Name: summary.CoversTargets, Needed: 1, Gap: summary.UnaimedGap})
+		in.run.Rec.AddCoverage(history.Coverage{Name: history.CoversTargets, Needed: 1, Gap: history.UnaimedGap})
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster"
 	"github.com/whitewater-kv/whitewater/internal/machine/alarm"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
-	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 )
 
 // Meter measures what this process, the load generators beside it, and other programs use of the machine.
@@ -54,7 +54,7 @@ func (m *Meter) AddGenerator(cpu, pause time.Duration) {
 }
 
 // Finish fills in what has happened since the start.
-func (m *Meter) Finish(f *summary.Fidelity) {
+func (m *Meter) Finish(f *around.Fidelity) {
 	after := takeGauge()
 	after.cpu += m.generatorsCPU
 	f.GeneratorCPU, f.Steal, f.Cores = cpuShare(m.before, after), stealShare(m.before, after), runtime.NumCPU()

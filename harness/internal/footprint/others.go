@@ -12,7 +12,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 )
 
 // sampleEvery is the time between two looks at all processes.
@@ -95,7 +95,7 @@ func (o *others) addCPU(in delay.Interval) {
 }
 
 // finish fills in what was measured.
-func (o *others) finish(f *summary.Fidelity) {
+func (o *others) finish(f *around.Fidelity) {
 	if o == nil || o.stop == nil {
 		return
 	}

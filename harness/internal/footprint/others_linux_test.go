@@ -14,7 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 )
 
 // busyLoop ends by itself, even if the test is killed.
@@ -49,7 +49,7 @@ func TestDelayAgreesWithTheKernel(t *testing.T) {
 	}
 	_ = sleep.For(t.Context(), 3*sampleEvery)
 	endLoad()
-	var f summary.Fidelity
+	var f around.Fidelity
 	o.finish(&f)
 	_ = member.Process.Kill()
 	lasted := now()

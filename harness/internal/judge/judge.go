@@ -1,4 +1,5 @@
-// Package judge checks a recorded run and writes its reports, right after the run or later from its folder.
+//go:build !whitewater_noreports
+
 package judge
 
 import (
@@ -15,7 +16,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/plans"
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -145,7 +145,7 @@ func checksOf(s *scenarios.Scenario) []string {
 // options adds what the run and its checks say to a caller's options.
 func (r *Recorded) options(s *scenarios.Scenario, results []checker.Result, opts reports.Options) reports.Options {
 	opts.Expect, opts.Internal, opts.Signal = s.Expect, bug(results), cmp.Or(opts.Signal, r.Signal)
-	opts.Fidelity, opts.Gauges, opts.Environment, opts.Space = r.Fidelity, r.Gauges, r.Environment, r.Space
+	opts.Fidelity, opts.Gauges, opts.Environment, opts.Space = r.Fidelity, r.Gauges, r.Environment, (*summary.Space)(r.Space)
 	opts.Chosen, opts.NeedsChosen, opts.Planned = s.Checks, plans.NamesChecks(s), plans.Expected(s.Load)
 	opts.PlannedFor = plans.ExpectedFor(s.Load)
 	opts.Warnings = append(opts.Warnings, r.warnings...)
@@ -186,7 +186,7 @@ func (r *Recorded) complete(ctx context.Context, s *scenarios.Scenario, keep Kee
 	}
 	for _, result := range checker.Judge(ctx, r.History, checksOf(s), LimitsOf(s)) {
 		if result.Verdict == checker.Fail {
-			r.warnings = append(r.warnings, "the whole history, which could not be stored, has a violation: "+summary.Clip(result.Why, 500))
+			r.warnings = append(r.warnings, "the whole history, which could not be stored, has a violation: "+verdict.ClipLine(result.Why, 500))
 			break
 		}
 	}
@@ -208,19 +208,4 @@ func bug(results []checker.Result) (internal string) {
 		}
 	}
 	return internal
-}
-
-// ParseClaims reads a scenario's claims, all errors at once.
-func ParseClaims(stated []scenarios.Claim) (all []claims.Claim, err error) {
-	var wrong []error
-	for _, s := range stated {
-		c, err := claims.Parse(s.Expr)
-		if err != nil {
-			wrong = append(wrong, err)
-			continue
-		}
-		c.File, c.Line, c.HeldRate = s.File, s.Line, s.HeldRate
-		all = append(all, c)
-	}
-	return all, errors.Join(wrong...)
 }

@@ -10,9 +10,8 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/powercut"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
-	"github.com/whitewater-kv/whitewater/internal/records/problems"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -22,11 +21,11 @@ type Recorded struct {
 	Run      *store.Run
 	History  *history.History // only the outline, if there is a Stream
 	Stream   *history.Stream  // nil = History is whole
-	Fidelity summary.Fidelity
-	Gauges   []summary.Gauge
+	Fidelity around.Fidelity
+	Gauges   []around.Gauge
 	Schedule nemesis.Schedule
 	// Space is what the run did to the database of an existing cluster; nil = the cluster was the run's own, or was only read.
-	Space *summary.Space
+	Space *around.Space
 	// Environment says why the run could not be carried out, or not to its end; "" = it was.
 	Environment string
 	// Online is how far the run was certified while it went on; nil = it was not.
@@ -60,21 +59,6 @@ func ReadBack(ctx context.Context, r *Recorded) error {
 	}
 	r.Stream, r.History = stream, stream.Outline
 	return nil
-}
-
-// Adopt returns a new run that a simulation has recorded in its folder, ready to be judged. problem is what kept the simulation from its
-// end, or nil. What it measured of its machine is dropped, because that wasn't real.
-func Adopt(run *store.Run, problem error, warning string) (*Recorded, error) {
-	r, err := Stored(run)
-	if err != nil {
-		return nil, err
-	}
-	if problem != nil {
-		r.Environment, r.problem = problems.Line(problem), problem
-	}
-	r.stored, r.Fidelity, r.warnings = false, summary.Fidelity{}, append(r.warnings, warning)
-	Persist(r)
-	return r, nil
 }
 
 // Warn adds a sentence that a reader needs beside the run's verdict.

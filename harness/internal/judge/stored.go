@@ -1,3 +1,5 @@
+//go:build !whitewater_noreports
+
 package judge
 
 import (
@@ -9,66 +11,13 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/harness/internal/powercut"
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
-	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/store"
 )
-
-// ScheduleFile has the faults of a run, a line each.
-const ScheduleFile = "schedule.txt"
-
-// AroundFile holds what was measured of the harness and the machine beside the history.
-const AroundFile = "around.json"
-
-// around is that file's content.
-type around struct {
-	Fidelity    summary.Fidelity `json:"fidelity"`
-	Gauges      []summary.Gauge  `json:"gauges,omitempty"`
-	Environment string           `json:"environment,omitempty"`
-	// Online is how far the run was certified while it went on.
-	Online *checker.Certified `json:"online,omitempty"`
-	// Signal is the exit code of the signal that ended the run.
-	Signal   int            `json:"signal,omitempty"`
-	Warnings []string       `json:"warnings,omitempty"`
-	Space    *summary.Space `json:"space,omitempty"`
-}
-
-// unsavedFile is an empty file that says that AroundFile couldn't be written. A full disk usually has room for it.
-const unsavedFile = "UNSAVED"
-
-// Persist stores what decides the verdict beside the history. If it can't, that is a problem of the environment, now and in a later check.
-func Persist(r *Recorded) {
-	err := r.save()
-	if err != nil && r.Run.FreeReserve() {
-		err = r.save()
-	}
-	if err == nil {
-		os.Remove(r.Run.File(unsavedFile)) // if there is one
-		return
-	}
-	if !r.unsaved {
-		r.Environment, r.unsaved = problems.Add(r.Environment, err), true
-	}
-	_ = os.WriteFile(r.Run.File(unsavedFile), nil, 0o644) // without it, the run counts as killed, and never passes either
-}
-
-// save keeps what is not in the history, so that the run can be judged and reported again.
-func (r *Recorded) save() error {
-	a := around{Fidelity: r.Fidelity, Gauges: r.Gauges, Environment: r.Environment, Online: r.Online, Signal: r.Signal, Warnings: r.warnings, Space: r.Space}
-	return jsonfile.Write(r.Run.Write, AroundFile, a)
-}
-
-// unreadable is the error of a run's history; that of a bare file names the file already.
-func unreadable(run *store.Run, err error) error {
-	if run.Bare() {
-		return err
-	}
-	return fmt.Errorf("read the history of %s: %w", run.ID(), err)
-}
 
 // Stored reads a run back, to be judged again. A run whose harness was killed has its history alone, which then says that it
 // was interrupted. A run that was changed since it ended is an error: it must not be judged by what is left of it.
@@ -95,6 +44,21 @@ func Open(ctx context.Context, run *store.Run) (*Recorded, error) {
 	return (&Recorded{Run: run, History: s.Outline, Stream: s, stored: true}).withFiles()
 }
 
+// Adopt returns a new run that a simulation has recorded in its folder, ready to be judged. problem is what kept the simulation from its
+// end, or nil. What it measured of its machine is dropped, because that wasn't real.
+func Adopt(run *store.Run, problem error, warning string) (*Recorded, error) {
+	r, err := Stored(run)
+	if err != nil {
+		return nil, err
+	}
+	if problem != nil {
+		r.Environment, r.problem = problems.Line(problem), problem
+	}
+	r.stored, r.Fidelity, r.warnings = false, around.Fidelity{}, append(r.warnings, warning)
+	Persist(r)
+	return r, nil
+}
+
 // withFiles adds what a stored run has beside its history.
 func (r *Recorded) withFiles() (_ *Recorded, err error) {
 	run := r.Run
@@ -117,7 +81,7 @@ func (r *Recorded) withFiles() (_ *Recorded, err error) {
 
 // load reads what Persist has stored.
 func (r *Recorded) load() error {
-	var a around
+	var a aroundRecord
 	if !killed(r.Run) {
 		data, err := r.Run.Read(AroundFile)
 		if err != nil {

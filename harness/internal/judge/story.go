@@ -1,3 +1,5 @@
+//go:build !whitewater_noreports
+
 package judge
 
 import (

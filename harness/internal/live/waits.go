@@ -8,7 +8,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 )
 
 // A wait is first shown after firstNotice, and then at intervals of nextNotice.
@@ -16,7 +16,7 @@ const firstNotice, nextNotice = 5 * time.Second, 10 * time.Second
 
 // Waits is a progress display that also says what a run is waiting for. It is safe for concurrent use.
 type Waits struct {
-	terminal.Progress
+	progress.Display
 
 	mu        sync.Mutex
 	loadStart time.Time // zero until a snapshot shows it
@@ -47,7 +47,7 @@ func (w *Waits) notice(what string, began time.Time, pause time.Duration) {
 	if !w.loadStart.IsZero() {
 		at = time.Since(w.loadStart)
 	}
-	w.Progress.Event(at, fmt.Sprintf("waiting for %s (%.0f s so far)", what, time.Since(began).Seconds()))
+	w.Display.Event(at, fmt.Sprintf("waiting for %s (%.0f s so far)", what, time.Since(began).Seconds()))
 }
 
 // Explained suppresses the next notice, because the caller has told the user more about the current wait.
@@ -60,17 +60,17 @@ func (w *Waits) Explained() {
 	w.lastNews = time.Now()
 }
 
-// Show implements terminal.Progress.
-func (w *Waits) Show(s terminal.Snapshot) {
+// Show implements progress.Display.
+func (w *Waits) Show(s progress.Snapshot) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.loadStart = time.Now().Add(-s.At)
-	w.Progress.Show(s)
+	w.Display.Show(s)
 }
 
-// Event implements terminal.Progress.
+// Event implements progress.Display.
 func (w *Waits) Event(at time.Duration, text string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.Progress.Event(at, text)
+	w.Display.Event(at, text)
 }

@@ -19,7 +19,7 @@ func TestOnlyLongUnexplainedWaitsAreShown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
 		progress, _ := terminal.NewProgress("plain", &out, terminal.Style{})
-		w := &Waits{Progress: progress}
+		w := &Waits{Display: progress}
 		done := w.For("a short step")
 		time.Sleep(4 * time.Second)
 		done()

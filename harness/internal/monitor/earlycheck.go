@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
-	"github.com/whitewater-kv/whitewater/reports/summary"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -17,7 +17,7 @@ import (
 // the load if the scenario asks for that.
 type earlyCheck struct {
 	scenario *scenarios.Scenario
-	progress terminal.Progress
+	progress progress.Display
 	online   *online // nil = the run is not certified while it goes on
 
 	reported checker.Certified
@@ -27,7 +27,7 @@ type earlyCheck struct {
 	foundAt  time.Duration           // of the first violation; 0 = there is none
 }
 
-func newEarlyCheck(s *scenarios.Scenario, p terminal.Progress, o *online) *earlyCheck {
+func newEarlyCheck(s *scenarios.Scenario, p progress.Display, o *online) *earlyCheck {
 	return &earlyCheck{
 		scenario: s, progress: p, online: o,
 		exited: map[history.NodeID]bool{}, crashed: map[history.NodeID]bool{}, breaking: map[int]history.Fault{},
@@ -123,6 +123,6 @@ func (e *earlyCheck) inOvertime(b batch) bool {
 }
 
 func (e *earlyCheck) found(b batch, finding string) {
-	e.progress.Event(b.now-b.meta.LoadStart, summary.Clip(finding, 300))
+	e.progress.Event(b.now-b.meta.LoadStart, verdict.ClipLine(finding, 300))
 	e.foundAt = cmp.Or(e.foundAt, b.now)
 }

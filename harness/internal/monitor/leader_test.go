@@ -7,6 +7,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 )
 
 // n1 is cut off, and n2 has replaced it.
@@ -16,7 +17,7 @@ func TestProgressShowsTheMajoritysLeader(t *testing.T) {
 		"n1 campaigns":       {{Node: "n1", Term: 9}, {Node: "n2", Leader: "n2", Term: 3}, {Node: "n3", Leader: "n2", Term: 3}},
 	} {
 		plan := plans.Plan{Meta: history.Meta{Nodes: []history.NodeID{"n1", "n2", "n3"}}}
-		v := newProgressView(plan, silence(t), &checker.Certified{})
+		v := newProgressView(plan, progress.None, &checker.Certified{})
 		b := batch{now: time.Second}
 		for _, s := range statuses {
 			s.Up = true
@@ -29,7 +30,7 @@ func TestProgressShowsTheMajoritysLeader(t *testing.T) {
 }
 
 func TestProgressShowsAllActiveFaults(t *testing.T) {
-	v := newProgressView(plans.Plan{}, silence(t), &checker.Certified{})
+	v := newProgressView(plans.Plan{}, progress.None, &checker.Certified{})
 	for id, name := range []string{"pause", "delay", "kill"} {
 		v.fault(history.Fault{ID: id, Name: name, Nodes: []history.NodeID{"n1"}, Target: "one"}, 0)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/live"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
@@ -23,7 +23,7 @@ import (
 type Config struct {
 	Scenario *scenarios.Scenario
 	Claims   []claims.Claim // that end the load when they are missed
-	Progress terminal.Progress
+	Progress progress.Display
 	Live     func([]history.Record) error // gets the new records; nil = not needed
 	Streamed bool                         // the history isn't kept in memory
 }
@@ -103,7 +103,7 @@ func (a *abort) Error() string { return "stopping the load early, because of " +
 // recorder during a run, and never touches the measuring path.
 type monitor struct {
 	rec      *history.Recorder
-	progress terminal.Progress
+	progress progress.Display
 	// write gets all records at once; may be nil.
 	write func([]history.Record) error
 	// observers get them once a second, without those that repeat the whole run at its end: replays, and the members' logs.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"io"
 	"log/slog"
 	"strings"
 	"testing"
@@ -14,7 +13,7 @@ import (
 	"github.com/whitewater-kv/whitewater/checker"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/room"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -57,7 +56,7 @@ func TestLoadEndsWithOneCause(t *testing.T) {
 				}
 				return nil
 			}
-			m := &monitor{rec: rec, progress: silence(t), observers: append(test.observers, count)}
+			m := &monitor{rec: rec, progress: progress.None, observers: append(test.observers, count)}
 			load, stop := context.WithCancelCause(t.Context())
 			defer stop(nil)
 			done := make(chan struct{})
@@ -76,7 +75,6 @@ func TestLoadEndsWithOneCause(t *testing.T) {
 
 // A load doesn't go on in overtime for a member that has crashed and stays down. Its planned part isn't cut short.
 func TestNoOvertimeAfterACrash(t *testing.T) {
-	progress, _ := terminal.NewProgress("none", io.Discard, terminal.Style{})
 	s := scenarios.Default()
 	s.Load.Duration, s.Faults.Overtime = 10*time.Second, time.Minute
 	for _, c := range []struct {
@@ -96,7 +94,7 @@ func TestNoOvertimeAfterACrash(t *testing.T) {
 		for _, state := range c.states {
 			b.records = append(b.records, history.Record{Status: &history.Status{Node: "n1", State: state}})
 		}
-		if err := newEarlyCheck(s, progress, nil).observe(b); (err != nil) != c.ends {
+		if err := newEarlyCheck(s, progress.None, nil).observe(b); (err != nil) != c.ends {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
@@ -110,7 +108,7 @@ func TestSimulatedOvertimeAfterADiskError(t *testing.T) {
 	for node, ends := range map[history.NodeID]bool{"n1": false, "n2": true} {
 		b := batch{now: 15 * time.Second, meta: history.Meta{LoadStart: time.Second, Simulated: true}}
 		b.records = []history.Record{{Fault: &broken}, {Status: &history.Status{Node: node, At: 9 * time.Second, State: "exited"}}}
-		if err := newEarlyCheck(s, silence(t), nil).observe(b); (err != nil) != ends {
+		if err := newEarlyCheck(s, progress.None, nil).observe(b); (err != nil) != ends {
 			t.Errorf("after a crash of %s: %v", node, err)
 		}
 	}
@@ -121,7 +119,7 @@ func TestOverlappingRemovalsEachExplainAnExit(t *testing.T) {
 		return history.Record{Fault: &history.Fault{ID: id, Nodes: []history.NodeID{node}, Effects: []history.Effect{history.Removes}}}
 	}
 	for node, crashed := range map[history.NodeID]bool{"n1": false, "n2": false, "n3": true} {
-		e := newEarlyCheck(scenarios.Default(), silence(t), nil)
+		e := newEarlyCheck(scenarios.Default(), progress.None, nil)
 		exit := history.Record{Status: &history.Status{Node: node, At: time.Second, State: "exited"}}
 		e.findCrashes(batch{now: 2 * time.Second, records: []history.Record{removal(0, "n1"), removal(1, "n2"), exit}})
 		if e.crashed[node] != crashed {
@@ -133,7 +131,7 @@ func TestOverlappingRemovalsEachExplainAnExit(t *testing.T) {
 // After the final reads, stuck members are asked for their stacks, which ends a Go program. That isn't a crash.
 func TestExitAfterTheFinalReads(t *testing.T) {
 	for at, crashed := range map[time.Duration]bool{9 * time.Second: true, 11 * time.Second: false} {
-		e := newEarlyCheck(scenarios.Default(), silence(t), nil)
+		e := newEarlyCheck(scenarios.Default(), progress.None, nil)
 		exit := history.Record{Status: &history.Status{Node: "n1", At: at, State: "exited"}}
 		e.findCrashes(batch{now: 12 * time.Second, meta: history.Meta{FinalEnd: 10 * time.Second}, records: []history.Record{exit}})
 		if e.crashed["n1"] != crashed {
@@ -154,13 +152,4 @@ func TestOnlineFallsBehind(t *testing.T) {
 	if c := o.finish(); c.Stopped != lateOnline || c.Findings > 0 || !strings.Contains(log.String(), "fell 16 s behind") {
 		t.Errorf("%+v\n%s", c, &log)
 	}
-}
-
-func silence(t *testing.T) terminal.Progress {
-	t.Helper()
-	progress, err := terminal.NewProgress("none", nil, terminal.Style{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return progress
 }

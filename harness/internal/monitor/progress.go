@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness/internal/footprint"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/plans"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 )
 
@@ -20,9 +20,9 @@ const recentSeconds = 30
 
 // progressView is the observer that shows how a run is going. It never stops the load.
 type progressView struct {
-	progress  terminal.Progress
+	progress  progress.Display
 	certified *checker.Certified // how far the early check is
-	snap      terminal.Snapshot
+	snap      progress.Snapshot
 	states    map[history.NodeID]history.Status
 	claims    history.Succession
 	elected   history.NodeID  // the member that was last seen to become the leader
@@ -32,14 +32,14 @@ type progressView struct {
 	faults    map[int]string  // descriptions of the active ones, by ID
 }
 
-func newProgressView(plan plans.Plan, p terminal.Progress, certified *checker.Certified) *progressView {
+func newProgressView(plan plans.Plan, p progress.Display, certified *checker.Certified) *progressView {
 	v := &progressView{progress: p, certified: certified, states: map[history.NodeID]history.Status{}, faults: map[int]string{}}
 	v.snap.Offered = plan.Meta.Rate
 	if plan.Duration != plans.NoTimeLimit {
 		v.snap.Length = plan.Duration
 	}
 	for _, node := range plan.Meta.Nodes {
-		v.snap.Nodes = append(v.snap.Nodes, terminal.Node{ID: node, Up: true})
+		v.snap.Nodes = append(v.snap.Nodes, progress.Node{ID: node, Up: true})
 	}
 	return v
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/plans"
+	"github.com/whitewater-kv/whitewater/internal/reporting/around"
 	"github.com/whitewater-kv/whitewater/internal/stores/storebudget"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // Quota is what the caller knows about the space in an existing cluster. The zero value will do.
@@ -49,7 +49,7 @@ type Guard struct {
 	budget  *storebudget.Budget
 	writes  forecast
 	buffers int64 // the part of an in-memory store's room that is set aside for connections
-	fitting int64 // see summary.Space.FittingValueBytes
+	fitting int64 // see around.Space.FittingValueBytes
 
 	mu        sync.Mutex
 	databases []*database
@@ -273,12 +273,12 @@ func (g *Guard) finish(ctx context.Context) error {
 }
 
 // Space is what the run has done to the fullest database; nil if there is no guard.
-func (g *Guard) Space() *summary.Space {
+func (g *Guard) Space() *around.Space {
 	if g == nil {
 		return nil
 	}
 	d, spent := g.fullest(), g.budget.Spending()
-	s := &summary.Space{BeforeBytes: d.first.DBBytes, AfterBytes: d.last.DBBytes, WrittenBytes: spent.Bytes, Revision: d.last.Revision,
+	s := &around.Space{BeforeBytes: d.first.DBBytes, AfterBytes: d.last.DBBytes, WrittenBytes: spent.Bytes, Revision: d.last.Revision,
 		Stopped: spent.Exhausted || spent.Full != "", Alarm: spent.Full != "", InMemory: d.first.InMemory, FittingValueBytes: g.fitting}
 	s.QuotaBytes, s.QuotaAssumed = g.quota(d)
 	return s

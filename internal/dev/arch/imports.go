@@ -27,7 +27,7 @@ var layers = []layer{
 		{dir: ".", extends: "internal/runner"},
 		{dir: "internal/runner", extends: "internal/search"},
 		{dir: "internal/reporting/serve", extends: "internal/reporting/listing"},
-		{dir: "internal/reporting/listing", imports: "history harness scenarios reports store internal/reporting internal/search/hunt internal/text"},
+		{dir: "internal/reporting/listing", imports: "history harness checker/verdict scenarios reports store internal/reporting internal/search/hunt internal/text"},
 	}},
 	{"many runs", []part{
 		{dir: "internal/search", extends: "internal/simulation"},

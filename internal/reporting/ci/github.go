@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -144,7 +145,7 @@ func claimAnnotation(c claims.Judged, what string) string {
 }
 
 func annotation(properties, message string) string {
-	return "::error " + properties + "::" + escape.Message(summary.Clip(message, 500)) + "\n"
+	return "::error " + properties + "::" + escape.Message(verdict.ClipLine(message, 500)) + "\n"
 }
 
 // WriteOutputs writes the step's outputs, for GITHUB_OUTPUT. A value never spans lines.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -112,7 +113,7 @@ func checkTable(s *summary.Summary) string {
 		if r.PassedWithExcuse() {
 			result = "~ excused"
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Markdown(r.Checker), result, escape.Markdown(summary.Clip(s.Found(r), 300)),
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", escape.Markdown(r.Checker), result, escape.Markdown(verdict.ClipLine(s.Found(r), 300)),
 			claims.Thousands(int64(r.Ops)), claims.ShowDuration(r.Took))
 	}
 	if b.Len() > 0 {
@@ -170,7 +171,7 @@ func counterexampleBlock(s *summary.Summary) string {
 		b.WriteString(strings.ReplaceAll(summary.TableText(t), "```", "'''"))
 	}
 	for _, note := range slices.Concat(c.Notes, c.Context, c.Facts) {
-		b.WriteString(escape.Fenced(summary.Clip(note, 200)) + "\n")
+		b.WriteString(escape.Fenced(verdict.ClipLine(note, 200)) + "\n")
 	}
 	return b.String() + s.Clock() + "\n```\n\n**Why this is wrong:** " + escape.Markdown(c.Rule) + "\n\n"
 }

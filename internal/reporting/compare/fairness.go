@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
@@ -59,7 +60,7 @@ func unfairness(runs []Run) (sentences []string) {
 		}
 		var parts []string
 		for _, value := range slices.Sorted(maps.Keys(storesWith)) {
-			parts = append(parts, fmt.Sprintf("%s (%s)", summary.Clip(value, 100), list(storesWith[value])))
+			parts = append(parts, fmt.Sprintf("%s (%s)", verdict.ClipLine(value, 100), list(storesWith[value])))
 		}
 		if len(parts) > 1 {
 			sentences = append(sentences, fmt.Sprintf("unfair comparison: the stores differ in %s: %s", c.name, strings.Join(parts, "; ")))

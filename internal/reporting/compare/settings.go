@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // Varying returns the paths of the fields that don't have the same value in all settings, sorted. Settings that are nil don't count.
@@ -37,7 +37,7 @@ func otherSettings(base, other []Run) (all []string) {
 	var between []string
 	for _, path := range varying(slices.Concat(before, after)) {
 		if a, b := valuesOf(before, path), valuesOf(after, path); a != b && len(before) > 0 && len(after) > 0 {
-			between = append(between, fmt.Sprintf("%s (%s against %s)", path, summary.Clip(a, 200), summary.Clip(b, 200)))
+			between = append(between, fmt.Sprintf("%s (%s against %s)", path, verdict.ClipLine(a, 200), verdict.ClipLine(b, 200)))
 		}
 	}
 	if len(between) > 0 {

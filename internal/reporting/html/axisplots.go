@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/search/figures"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // The plotting area of a chart along an axis, in the units of its view box, and how many labels and characters fit below it.
@@ -67,7 +67,7 @@ func plotAlongAxis(t figures.Table, metrics []string) *axisPlots {
 	p.ordered = !slices.ContainsFunc(labels, func(label string) bool { return strings.IndexAny(label, "0123456789") != 0 })
 	stride := (len(labels) + plotLabels - 1) / plotLabels
 	for i := 0; i < len(labels); i += stride {
-		p.Labels = append(p.Labels, curveTick{p.x(i), summary.Clip(cmp.Or(labels[i], "–"), plotCharacters*stride/len(labels))})
+		p.Labels = append(p.Labels, curveTick{p.x(i), verdict.ClipLine(cmp.Or(labels[i], "–"), plotCharacters*stride/len(labels))})
 	}
 	for _, metric := range metrics {
 		if t.Has(metric) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -69,7 +70,7 @@ func about(runs, others []compare.Run) string {
 			}
 		}
 	}
-	return summary.Clip(strings.Join(parts, " · "), 300)
+	return verdict.ClipLine(strings.Join(parts, " · "), 300)
 }
 
 func compared(r compare.Row) comparedRow {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
@@ -57,7 +58,7 @@ func lanes(s *summary.Summary) (out []lane) {
 				row.Cut = append(row.Cut, bar)
 			}
 		}
-		row.Aria = string(l.Node) + ": " + summary.Clip(strings.Join(words, ", "), 400)
+		row.Aria = string(l.Node) + ": " + verdict.ClipLine(strings.Join(words, ", "), 400)
 		out = append(out, row)
 	}
 	return out

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/plots"
 	"github.com/whitewater-kv/whitewater/internal/reporting/result"
@@ -246,7 +247,7 @@ func leaders(s *summary.Summary) string {
 			parts = append(parts, fmt.Sprintf("%s (term %d) from %s", l.Node, l.Term, since))
 		}
 	}
-	return summary.Clip(strings.Join(parts, ", "), 600)
+	return verdict.ClipLine(strings.Join(parts, ", "), 600)
 }
 
 // linked reports whether a file is worth a link: what a browser shows.

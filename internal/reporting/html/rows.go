@@ -3,6 +3,7 @@ package html
 import (
 	"fmt"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/records/lastwords"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/latency"
@@ -30,7 +31,7 @@ func memberRows(s *summary.Summary) (rows []memberRow) {
 		row := memberRow{Node: string(m.Node), Elected: count(m.Elected), Term: fmt.Sprint(m.Term),
 			Revision: claims.Thousands(m.Revision), DB: claims.ShowBytes(float64(m.DBBytes)), Restarts: count(m.Restarts)}
 		for _, c := range m.Crashes {
-			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, summary.Clip(lastwords.Of([]string{c.Line}).Message, 200)))
+			row.Troubles = append(row.Troubles, fmt.Sprintf("%s at line %d: %s", c.Class, c.No, verdict.ClipLine(lastwords.Of([]string{c.Line}).Message, 200)))
 		}
 		for _, e := range m.Exits {
 			row.Troubles = append(row.Troubles, fmt.Sprintf("exited unexpectedly at %s: %s", s.Moment(e.At), e.Status))

@@ -7,9 +7,9 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -80,7 +80,7 @@ func Terms(settings map[string]string, most int) (brief, others []string) {
 	const longest = 60
 	for _, path := range slices.Sorted(maps.Keys(settings)) {
 		if term := path + "=" + settings[path]; len(brief) < most && (len(term) <= longest || len(settings) == 1) {
-			brief = append(brief, summary.Clip(term, 2*longest))
+			brief = append(brief, verdict.ClipLine(term, 2*longest))
 		} else {
 			others = append(others, term)
 		}

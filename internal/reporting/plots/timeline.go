@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -25,7 +26,7 @@ func Timeline(s *summary.Summary, c summary.Counterexample) string {
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%d" height="%d" role="img" font-family="system-ui, -apple-system, Segoe UI, sans-serif" font-size="12">`,
 		width, high, width, high)
 	fmt.Fprintf(&b, `<title>%s</title><rect width="%d" height="%d" fill="#fff"/><text x="16" y="22" font-size="14" font-weight="600" fill="%s">%s</text>`,
-		escape.XML(c.Why), width, high, ink, escape.XML(summary.Clip(c.Why, 110)))
+		escape.XML(c.Why), width, high, ink, escape.XML(verdict.ClipLine(c.Why, 110)))
 	x := func(at time.Duration) float64 {
 		return 110 + float64(at-from)/float64(max(1, to-from))*(width-130)
 	}
@@ -46,7 +47,7 @@ func Timeline(s *summary.Summary, c summary.Counterexample) string {
 		}
 		asked, told := c.Say(op)
 		fmt.Fprintf(&b, `<text x="%.1f" y="%d" text-anchor="%s" fill="%s" font-weight="%d">%s</text>`,
-			at, y+4, anchor, textColour, weight, escape.XML(summary.Clip(name+": "+asked+" → "+told, 80)))
+			at, y+4, anchor, textColour, weight, escape.XML(verdict.ClipLine(name+": "+asked+" → "+told, 80)))
 	}
 	for i := range 5 {
 		at := from + time.Duration(i)*(to-from)/4

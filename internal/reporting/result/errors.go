@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/distinct"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -60,7 +61,7 @@ func (b *builder) membersOf(e summary.ErrorLine) string {
 	case len(certain) > 1 && len(certain) == len(b.Meta.Nodes):
 		text = "all"
 	}
-	return summary.Clip(text, 40)
+	return verdict.ClipLine(text, 40)
 }
 
 // sum returns one line for several classes of errors.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/reports/claims"
@@ -58,7 +59,7 @@ func rowOf(columns []table.Column, texts map[string]string) (row []table.Cell) {
 func (b *builder) faultCells(f summary.Fault, hasLeaderGaps bool) map[string]string {
 	cells := map[string]string{"evidence": evidence(f)}
 	if !strings.ContainsAny(f.Shape, "0123456789") { // an amount stays beside the name
-		cells["variant"], f.Shape = summary.Clip(f.Shape, 40), ""
+		cells["variant"], f.Shape = verdict.ClipLine(f.Shape, 40), ""
 	}
 	cells["fault"] = b.Describe(f.Fault)
 	if hadNoEffect(f) {
@@ -74,7 +75,7 @@ func (b *builder) faultCells(f summary.Fault, hasLeaderGaps bool) map[string]str
 		cells["recovery"] = table.Missing
 	}
 	if f.WorstMember != "" {
-		cells["worst member"] = summary.Clip(string(f.WorstMember), 20) + " " + f.Unavailable.String()
+		cells["worst member"] = verdict.ClipLine(string(f.WorstMember), 20) + " " + f.Unavailable.String()
 	}
 	cells["failover"], cells["leader_gap"] = summary.ShowFailover(f), table.Missing
 	cells["catchup"], _, _ = strings.Cut(summary.ShowCatchUp(f), " (") // without the member's name
@@ -105,7 +106,7 @@ func showComeback(f summary.Fault) string {
 func hadNoEffect(f summary.Fault) bool { return !f.TookEffect && !f.Unverified }
 
 func evidence(f summary.Fault) string {
-	return summary.Clip(strings.Trim(strings.Join(f.Evidence, "; ")+"; "+f.Error, "; "), 300)
+	return verdict.ClipLine(strings.Trim(strings.Join(f.Evidence, "; ")+"; "+f.Error, "; "), 300)
 }
 
 // gaps is a line with the longest times without any success, without a write, and without a leader. It says when the longer of the first

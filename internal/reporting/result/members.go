@@ -3,6 +3,7 @@ package result
 import (
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -20,7 +21,7 @@ func (b *builder) members() table.Table {
 		figures := b.figures("", "{member="+string(m.Node)+"}", measured)
 		gap, _ := b.document.Measure(figures[unavailable].Figure)
 		if hasFigure(figures) {
-			t.Rows = append(t.Rows, append([]table.Cell{{Text: summary.Clip(string(m.Node), 40), Weight: gap.Value}, {Text: b.release(m.Node)}}, figures...))
+			t.Rows = append(t.Rows, append([]table.Cell{{Text: verdict.ClipLine(string(m.Node), 40), Weight: gap.Value}, {Text: b.release(m.Node)}}, figures...))
 		}
 	}
 	return b.withAttempts(t).WithoutEmptyColumns()
@@ -40,7 +41,7 @@ func (b *builder) withAttempts(t table.Table) table.Table {
 func (b *builder) release(node history.NodeID) (release string) {
 	for _, f := range b.Faults {
 		if f.Release != "" && slices.Contains(f.Nodes, node) {
-			release = summary.Clip(f.Release, 40)
+			release = verdict.ClipLine(f.Release, 40)
 		}
 	}
 	return release
@@ -51,7 +52,7 @@ func (b *builder) membersByPhase() table.Table {
 	t := table.Table{Title: "Members by phase", Columns: slices.Concat(table.Keys("member", "phase"), b.speedColumns())}
 	for _, m := range b.Latency.Members {
 		if b.hasPhases() {
-			t.Rows = append(t.Rows, b.speedRows(summary.Clip(string(m.Node), 40), "all", phases, string(m.Node))...)
+			t.Rows = append(t.Rows, b.speedRows(verdict.ClipLine(string(m.Node), 40), "all", phases, string(m.Node))...)
 		}
 	}
 	return b.withAttempts(t).WithoutEmptyColumns()

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/text/table"
 	"github.com/whitewater-kv/whitewater/reports/latency"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // withWorkloads adds a first column to the table of operations if the load has several workloads. The rows of an operation that only one of
@@ -20,13 +20,13 @@ func (b *builder) withWorkloads(t table.Table) table.Table {
 	for i, row := range t.Rows {
 		sender := b.onlySender(row[0].Text)
 		labeled[[2]string{sender, row[0].Text}] = true
-		t.Rows[i] = append(table.Cells(summary.Clip(cmp.Or(sender, latency.All), 40)), row...)
+		t.Rows[i] = append(table.Cells(verdict.ClipLine(cmp.Or(sender, latency.All), 40)), row...)
 	}
 	for _, w := range b.Latency.Workloads {
 		for _, op := range b.rowsOf(w) {
 			figures := b.figures(op+".", "{workload="+w.Name+"}", b.speedColumns())
 			if hasFigure(figures) && !labeled[[2]string{w.Name, op}] {
-				t.Rows = append(t.Rows, append(table.Cells(summary.Clip(w.Name, 40), op, b.phaseLabel(latency.All)), figures...))
+				t.Rows = append(t.Rows, append(table.Cells(verdict.ClipLine(w.Name, 40), op, b.phaseLabel(latency.All)), figures...))
 			}
 		}
 	}

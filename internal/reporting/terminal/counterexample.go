@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -56,7 +57,7 @@ func (b *block) counterexample() {
 // rows writes recorded sentences below each other, with a label at the first.
 func (b *block) rows(label string, texts ...string) {
 	for _, text := range texts {
-		b.row(label, "%s", summary.Clip(text, 300))
+		b.row(label, "%s", verdict.ClipLine(text, 300))
 		label = ""
 	}
 }
@@ -85,7 +86,7 @@ func (b *block) operations(c summary.Counterexample) {
 			mark = b.mark(checker.Fail)
 		}
 		if narrow { // two lines for each
-			b.line("  %s  %s → %s %s", pad(row[0], wide[0]), summary.Clip(row[3], widest), summary.Clip(row[4], widest), mark)
+			b.line("  %s  %s → %s %s", pad(row[0], wide[0]), verdict.ClipLine(row[3], widest), verdict.ClipLine(row[4], widest), mark)
 			b.line("  %s  %s", pad("", wide[0]), b.style.paint(strings.TrimSpace(row[1]+"  "+row[2]+"  "+row[5]), dim))
 			continue
 		}

@@ -6,12 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
 
 // Frame draws a snapshot as the lines of the live block: the run, its operations, its members, its faults.
-func Frame(s Snapshot, style Style) []string {
+func Frame(s progress.Snapshot, style Style) []string {
 	row := func(label, text string) string {
 		return style.clip("  " + style.paint(pad(label, 5), dim) + " " + text)
 	}
@@ -35,7 +36,7 @@ func Frame(s Snapshot, style Style) []string {
 	return lines
 }
 
-func runLine(s Snapshot, style Style) string {
+func runLine(s progress.Snapshot, style Style) string {
 	if s.Stage != "load" {
 		return fmt.Sprintf("%s   %s ops", s.Stage, claims.Thousands(s.Ops))
 	}
@@ -56,7 +57,7 @@ func bar(share float64, style Style) string {
 	return style.paint(strings.Repeat("█", full), cyan) + style.paint(strings.Repeat("░", width-full), dim)
 }
 
-func opsLine(s Snapshot, style Style) string {
+func opsLine(s progress.Snapshot, style Style) string {
 	rate := claims.Thousands(s.OK) + " ok/s"
 	if s.Offered > 0 {
 		rate += " of " + claims.Thousands(int64(s.Offered+.5))
@@ -73,7 +74,7 @@ func opsLine(s Snapshot, style Style) string {
 }
 
 // orderLine says how far the order of what happened is known to be right.
-func orderLine(s Snapshot, style Style) string {
+func orderLine(s progress.Snapshot, style Style) string {
 	checked := "up to revision " + claims.Thousands(s.Certified)
 	if s.Certified == 0 {
 		checked = claims.Thousands(int64(s.CheckedOps)) + " operations"
@@ -85,7 +86,7 @@ func orderLine(s Snapshot, style Style) string {
 	return text
 }
 
-func nodesLine(s Snapshot, style Style) string {
+func nodesLine(s progress.Snapshot, style Style) string {
 	var parts []string
 	for _, n := range s.Nodes {
 		parts = append(parts, nodeMark(n, s, style))
@@ -100,7 +101,7 @@ func nodesLine(s Snapshot, style Style) string {
 	return text
 }
 
-func nodeMark(n Node, s Snapshot, style Style) string {
+func nodeMark(n progress.Node, s progress.Snapshot, style Style) string {
 	switch {
 	case n.State != "" && n.State != "running":
 		return style.paint(fmt.Sprintf("✗ %s %s", n.ID, n.State), red)

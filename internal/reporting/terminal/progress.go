@@ -11,56 +11,16 @@ import (
 
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 )
-
-// Snapshot is what a run looks like at one moment. The harness takes one a second; the display never touches the
-// measuring path.
-type Snapshot struct {
-	At     time.Duration // since the load's start; negative while warming up
-	Length time.Duration // of the load, as planned
-	Stage  string        // "warm-up", "load", "healing", "final reads", "checking"
-	Ops    int64         // ended so far
-	// Of the last second:
-	OK, Fail, Unknown int64
-	Offered           float64       // 0 in a closed loop
-	P50, P99          time.Duration // from due time
-	Recent            []int64       // OK of the last seconds, oldest first
-
-	Nodes      []Node
-	Leader     history.NodeID
-	Term       uint64
-	Leaderless time.Duration // for how long there has been no leader
-	Fault      string        // what is active: "kill n1 (leader)  4 s"
-	Next       string        // what comes next: "partition at 40 s"
-
-	Certified  int64         // the revision up to which the run is certified so far; 0 = it is not
-	CheckedOps int           // how many operations are checked so far, if there are no revisions to go by
-	Behind     time.Duration // how long ago whatever has returned since was not certified yet
-	Violations int           // found until there
-}
-
-// Node is a member in a snapshot.
-type Node struct {
-	ID    history.NodeID
-	State string // as in history.Status: "running", "paused", "killed", …; "" = running
-	Up    bool
-}
-
-// Progress shows a run while it goes on. Its methods are called by one goroutine.
-type Progress interface {
-	Show(Snapshot)
-	// Event tells of a fault, a leader change, a warning; at is since the load's start.
-	Event(at time.Duration, text string)
-	Close()
-}
 
 // Modes are the ways of showing progress.
 var Modes = []string{"auto", "tty", "plain", "json", "none"}
 
 // NewProgress makes the progress display of a mode. "auto" is a redrawn block on a terminal, plain lines elsewhere.
-func NewProgress(mode string, w io.Writer, style Style) (Progress, error) {
+func NewProgress(mode string, w io.Writer, style Style) (progress.Display, error) {
 	auto := mode == "auto" || mode == ""
 	switch {
 	case mode == "tty", auto && style.TTY:
@@ -70,16 +30,10 @@ func NewProgress(mode string, w io.Writer, style Style) (Progress, error) {
 	case mode == "json":
 		return &jsonLines{w: json.NewEncoder(w)}, nil
 	case mode == "none":
-		return silent{}, nil
+		return progress.None, nil
 	}
 	return nil, fmt.Errorf("progress mode %q is unknown (allowed: %s)", mode, strings.Join(Modes, ", "))
 }
-
-type silent struct{}
-
-func (silent) Show(Snapshot)               {}
-func (silent) Event(time.Duration, string) {}
-func (silent) Close()                      {}
 
 // plainLines writes a line every five seconds and one for each event.
 type plainLines struct {
@@ -91,7 +45,7 @@ type plainLines struct {
 
 const plainEvery = 5 * time.Second
 
-func (p *plainLines) Show(s Snapshot) {
+func (p *plainLines) Show(s progress.Snapshot) {
 	if s.Stage != p.last {
 		p.last, p.next = s.Stage, s.At
 		if !p.timed() {
@@ -173,7 +127,7 @@ type eventLine struct {
 	Text string  `json:"text"`
 }
 
-func (j *jsonLines) Show(s Snapshot) {
+func (j *jsonLines) Show(s progress.Snapshot) {
 	_ = j.w.Encode(progressLine{Type: "progress", T: s.At.Seconds(), Stage: s.Stage,
 		Ops: s.Ops, OK: s.OK, Fail: s.Fail, Unknown: s.Unknown, Offered: s.Offered,
 		P50: float64(s.P50) / 1e6, P99: float64(s.P99) / 1e6, Leader: s.Leader, Term: s.Term, Fault: s.Fault,
@@ -195,7 +149,7 @@ type redrawn struct {
 	wg    sync.WaitGroup
 
 	mu    sync.Mutex
-	snap  Snapshot
+	snap  progress.Snapshot
 	taken time.Time
 	lines int // drawn, to be drawn over
 }
@@ -216,7 +170,7 @@ func (r *redrawn) run() {
 	})
 }
 
-func (r *redrawn) Show(s Snapshot) {
+func (r *redrawn) Show(s progress.Snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.snap, r.taken = s, time.Now()

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/checker"
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/reporting/result"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
@@ -176,7 +177,7 @@ func (b *block) plainPass() bool {
 func (b *block) reasons() {
 	findings := b.s.Violations()
 	for _, f := range findings[min(1, len(findings)):] {
-		b.row("", "%s %s (%s): %s", b.mark(checker.Fail), f.Title, strings.Join(f.Checks, ", "), escape.Terminal(summary.Clip(f.Examples[0].Why, 160)))
+		b.row("", "%s %s (%s): %s", b.mark(checker.Fail), f.Title, strings.Join(f.Checks, ", "), escape.Terminal(verdict.ClipLine(f.Examples[0].Why, 160)))
 	}
 	said := map[string]bool{}
 	for i, r := range b.s.Checks {
@@ -191,7 +192,7 @@ func (b *block) reasons() {
 			}
 		}
 		said[r.Why] = true
-		b.row("", "%s %s: %s", b.mark(r.Verdict), strings.Join(names, ", "), escape.Terminal(summary.Clip(r.Why, 160)))
+		b.row("", "%s %s: %s", b.mark(r.Verdict), strings.Join(names, ", "), escape.Terminal(verdict.ClipLine(r.Why, 160)))
 	}
 }
 

@@ -3,10 +3,10 @@ package terminal
 import (
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
 	"github.com/whitewater-kv/whitewater/internal/text/layout"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // quoteColumns is how much of a step's quote is shown. The report has more.
@@ -27,7 +27,7 @@ func (b *block) story() {
 		when = strings.Repeat(" ", wide-layout.Width(when)) + when
 		b.text.WriteString(b.style.wrap("  "+b.style.paint(pad(label, 9)+" "+when, dim)+"  "+escape.Terminal(s.Text()), indent) + "\n")
 		if s.Quote != "" {
-			b.text.WriteString(b.style.wrap(strings.Repeat(" ", indent)+b.style.paint(summary.Clip(s.Quote, quoteColumns), dim), indent) + "\n")
+			b.text.WriteString(b.style.wrap(strings.Repeat(" ", indent)+b.style.paint(verdict.ClipLine(s.Quote, quoteColumns), dim), indent) + "\n")
 		}
 		label = ""
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/example"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
 	"github.com/whitewater-kv/whitewater/reports/claims"
 	"github.com/whitewater-kv/whitewater/reports/summary"
@@ -120,11 +121,11 @@ func TestRecordedEscapes(t *testing.T) {
 	}
 }
 
-func snapshot(at int) terminal.Snapshot {
-	s := terminal.Snapshot{
+func snapshot(at int) progress.Snapshot {
+	s := progress.Snapshot{
 		At: time.Duration(at) * time.Second, Length: time.Minute, Stage: "load", Ops: int64(at) * 4000, OK: 3997, Offered: 4000, P50: 1020 * time.Microsecond,
 		P99: 4600 * time.Microsecond, Recent: []int64{3900, 4000, 3990, 4010, 3997}, Leader: "n1", Term: 2,
-		Nodes:     []terminal.Node{{"n1", "running", true}, {"n2", "running", true}, {"n3", "running", true}},
+		Nodes:     []progress.Node{{ID: "n1", State: "running", Up: true}, {ID: "n2", State: "running", Up: true}, {ID: "n3", State: "running", Up: true}},
 		Certified: int64(at) * 1333, Behind: 1400 * time.Millisecond, Violations: max(0, at-21),
 	}
 	if at >= 20 && at < 24 {
@@ -143,7 +144,7 @@ func TestFrame(t *testing.T) {
 			out.WriteString(strings.Join(terminal.Frame(snapshot(at), terminal.Style{Width: width}), "\n") + "\n\n")
 		}
 	}
-	warm := terminal.Snapshot{Stage: "warm-up", Nodes: []terminal.Node{{ID: "n1"}}}
+	warm := progress.Snapshot{Stage: "warm-up", Nodes: []progress.Node{{ID: "n1"}}}
 	out.WriteString(strings.Join(terminal.Frame(warm, terminal.Style{}), "\n") + "\n")
 	golden(t, "frame.txt", out.String())
 	for _, line := range terminal.Frame(snapshot(22), terminal.Style{Width: 60, Color: true}) {
@@ -172,15 +173,15 @@ func play(t *testing.T, mode string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.Show(terminal.Snapshot{Stage: "launch"})
-	p.Show(terminal.Snapshot{At: -2 * time.Second, Stage: "warm-up"})
+	p.Show(progress.Snapshot{Stage: "launch"})
+	p.Show(progress.Snapshot{At: -2 * time.Second, Stage: "warm-up"})
 	for at := range 30 {
 		if at == 20 {
 			p.Event(20*time.Second, "fault kill n1 (leader)")
 		}
 		p.Show(snapshot(at))
 	}
-	p.Show(terminal.Snapshot{At: 30 * time.Second, Stage: "final reads"})
+	p.Show(progress.Snapshot{At: 30 * time.Second, Stage: "final reads"})
 	p.Close()
 	return out.String()
 }
@@ -264,7 +265,7 @@ func TestSparkline(t *testing.T) {
 
 // A narrow terminal has fewer figures in the live block, and cuts none of them.
 func TestNarrowFrame(t *testing.T) {
-	now := terminal.Snapshot{Stage: "load", At: 100 * time.Second, Length: 600 * time.Second, Ops: 1_200_000, OK: 12_000, Offered: 12_000,
+	now := progress.Snapshot{Stage: "load", At: 100 * time.Second, Length: 600 * time.Second, Ops: 1_200_000, OK: 12_000, Offered: 12_000,
 		P99: 460 * time.Millisecond, Unknown: 1234}
 	text := strings.Join(terminal.Frame(now, terminal.Style{Width: 60}), "\n")
 	if !strings.Contains(text, "1,200,000 ops") || !strings.Contains(text, "unknown 1234") {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/internal/search/bisect"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // describe writes the result in words.
@@ -69,7 +69,7 @@ func odds(p float64) string { return fmt.Sprintf("%.1f %%", 100*p) }
 func (r run) text() string {
 	mark := map[string]string{"good": "✓", "bad": "✗", "unknown": "?"}[r.Outcome]
 	took := time.Duration(r.Seconds * float64(time.Second)).Round(time.Second)
-	return fmt.Sprintf("%-8s %s %-7s  seed %d  %4s  %s", r.Release, mark, r.Outcome, r.Seed, took, summary.Clip(r.Reason, 160))
+	return fmt.Sprintf("%-8s %s %-7s  seed %d  %4s  %s", r.Release, mark, r.Outcome, r.Seed, took, verdict.ClipLine(r.Reason, 160))
 }
 
 // text is the result, which follows the lines of the runs.

@@ -16,7 +16,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // changedAnswer is one that a change gives, and its base doesn't. That isn't a violation, because a fix changes answers, too.
@@ -109,7 +108,7 @@ func programRows(c *study.Case) (rows [][]string) {
 		rows, steps, label = [][]string{{label, verdict.Count(more, "step") + ", and then:"}}, steps[more:], ""
 	}
 	for _, step := range steps {
-		rows, label = append(rows, []string{label, summary.Clip(step.String(), 300)}), ""
+		rows, label = append(rows, []string{label, verdict.ClipLine(step.String(), 300)}), ""
 	}
 	return rows
 }

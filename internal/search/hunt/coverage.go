@@ -11,7 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/findings/excuse"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // countCoverage adds the coverage record of a run to the hunt's, which counts the runs that needed each kind of evidence and those that got it.
@@ -38,7 +37,7 @@ func (s *State) countCoverage(run []history.Coverage) {
 		if blocking := slices.IndexFunc(run, func(other history.Coverage) bool { return sameKind(c)(other) && other.Blocks() }); blocking >= 0 {
 			short = blocking
 		}
-		total.Gap = cmp.Or(total.Gap, summary.Clip(run[short].Gap, 300))
+		total.Gap = cmp.Or(total.Gap, verdict.ClipLine(run[short].Gap, 300))
 		total.Optional = total.Optional || run[short].Optional
 	}
 }

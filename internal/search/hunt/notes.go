@@ -24,7 +24,7 @@ func (h *Hunt) notes(full bool) (rows [][]string) {
 	if !full {
 		rows = slices.DeleteFunc(rows, func(row []string) bool { return row[0] == "ran" })
 		for _, row := range rows {
-			row[1] = summary.Clip(row[1], 300) // the row "change" has the count of a long list
+			row[1] = verdict.ClipLine(row[1], 300) // the row "change" has the count of a long list
 		}
 	}
 	missing, untested, untried := h.gaps()
@@ -105,7 +105,7 @@ func (t topic) line(width int) []string {
 		counts = append(counts, verdict.Count(totals[noun], noun))
 	}
 	text := strings.Join(counts, ", ") + ": " + strings.Join(names, ", ")
-	return []string{t.label, summary.Clip(text, max(width, narrowest)-labelColumns)}
+	return []string{t.label, verdict.ClipLine(text, max(width, narrowest)-labelColumns)}
 }
 
 // otherOutcomes returns the bad outcomes that aren't violations, those that may be new bugs first.

@@ -3,13 +3,13 @@ package hunt
 import (
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/findings/symptom"
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/internal/search/internal/reduce"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // This file keeps account of the bad outcomes of a hunt that judges a change. Each has a blame.
@@ -55,7 +55,7 @@ func (f *Finding) beginWithTrouble(t gate.Trouble, r campaign.Result) {
 	}
 	s.Doc, s.Timing.Slow, s.Timing.Holds = t.Title(), nil, nil
 	f.Trouble, f.Case = &t, study.Case{Scenario: string(s.Brief()), Workloads: s.Load.Workloads}
-	f.Title, f.Check, f.First = t.Title(), t.Check, summary.Clip(t.Reason, 400)
+	f.Title, f.Check, f.First = t.Title(), t.Check, verdict.ClipLine(t.Reason, 400)
 	if f.Identity = (symptom.Identity{Subject: "runs", Key: t.Title()}); r.Summary != nil {
 		f.Chosen, f.Ops = r.Summary.Meta.Settings, r.Summary.Total
 	}

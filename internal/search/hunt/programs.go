@@ -16,7 +16,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/internal/lab"
 	"github.com/whitewater-kv/whitewater/internal/search/study"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -217,7 +216,7 @@ func (p *programState) varyingNotes() [][]string {
 	slices.SortStableFunc(kinds, func(a, b string) int { return p.Varying[b] - p.Varying[a] })
 	var rows [][]string
 	for _, kind := range kinds {
-		rows = append(rows, []string{"by chance", fmt.Sprintf("%s, in %s", summary.Clip(kind, 200), verdict.Count(p.Varying[kind], "program"))})
+		rows = append(rows, []string{"by chance", fmt.Sprintf("%s, in %s", verdict.ClipLine(kind, 200), verdict.Count(p.Varying[kind], "program"))})
 	}
 	return rows
 }

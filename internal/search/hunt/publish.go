@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/reporting/html"
 	"github.com/whitewater-kv/whitewater/internal/reporting/story"
 	"github.com/whitewater-kv/whitewater/internal/text/escape"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // testExtension ends the name of a finding's Go test.
@@ -49,7 +49,7 @@ func (s Store) writePage(w io.Writer, folder string) error {
 		}
 		steps := s.steps(e)
 		f := html.Finding{
-			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: summary.Clip(e.First, 400), Consequences: e.Consequences,
+			Title: e.Title, Status: e.status, Why: e.why, Target: e.hunt.tested(), First: verdict.ClipLine(e.First, 400), Consequences: e.Consequences,
 			Shown: e.shown, Runs: e.runs, Ops: e.Ops, Faults: e.Faults, Shrunk: e.Shrunk, SeedsShown: e.Shown, Seeds: e.Seeds,
 			Takes: e.TakesLine(), Cause: e.Cause, Known: e.Known, Evidence: e.Evidence,
 			Scenario: s.path(e.hunt, &e.Finding, ".yaml"), TestCommand: s.runFile(e.hunt, &e.Finding), Issue: e.issue(steps), Steps: steps,

@@ -1,9 +1,9 @@
 package hunt
 
 import (
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/generate"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
@@ -17,7 +17,7 @@ const (
 )
 
 // scenarioName is the name of every scenario of a hunt, and so of the directory with its runs.
-const scenarioName = summary.HuntScenario
+const scenarioName = history.HuntScenario
 
 // Workloads returns those that a correct store passes, with every operation that is safe.
 func Workloads() []workloads.Workload { return generate.Workloads() }

@@ -11,7 +11,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/text/outline"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // Unless the result is verbose, it only has the facts of the most serious findings, and the titles of the rest.
@@ -72,7 +71,7 @@ func (f *Finding) mark() string {
 
 // facts describes a finding, a label and a sentence each.
 func (h *Hunt) facts(f *Finding) [][]string {
-	rows := slices.Concat(f.steps(), [][]string{{"proof", summary.Clip(f.First, 400)}}, f.FactRows(), f.blameFacts())
+	rows := slices.Concat(f.steps(), [][]string{{"proof", verdict.ClipLine(f.First, 400)}}, f.FactRows(), f.blameFacts())
 	add := func(label, text string) {
 		if text != "" {
 			rows = append(rows, []string{label, text})
@@ -110,7 +109,7 @@ func (h *Hunt) facts(f *Finding) [][]string {
 func (f *Finding) steps() (rows [][]string) {
 	list := func(label string, lines []string) {
 		for _, line := range spelling.FirstFew(lines, stepsShown, "… and %d more") {
-			rows, label = append(rows, []string{label, summary.Clip(line, 200)}), ""
+			rows, label = append(rows, []string{label, verdict.ClipLine(line, 200)}), ""
 		}
 	}
 	s, err := f.Parse()

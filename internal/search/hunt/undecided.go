@@ -15,7 +15,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/blame"
 	"github.com/whitewater-kv/whitewater/internal/search/gate"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 )
 
 // Undecided counts the runs that have no verdict for one reason, and describes the first.
@@ -67,7 +66,7 @@ func (h *Hunt) recordUndecided(r campaign.Result) error {
 		u.Faults = faults
 	}
 	if !seen || untraceable && !u.Untraceable {
-		u.Reason, u.Untraceable = summary.Clip(first.Reason, 300), untraceable
+		u.Reason, u.Untraceable = verdict.ClipLine(first.Reason, 300), untraceable
 		if r.Summary != nil {
 			u.Run = r.Summary.Meta.Run
 		}

@@ -63,7 +63,7 @@ const unchangedNote = "the store's programs, target file, and settings are the s
 // details says whether the store is unchanged, and names the runs that were kept, with a label each.
 func (t *Test) details() (rows [][]string) {
 	add := func(label string, r *campaign.Result, text string) {
-		rows = append(rows, []string{label, summary.Clip(text, 400)})
+		rows = append(rows, []string{label, verdict.ClipLine(text, 400)})
 		if r.Summary != nil {
 			rows = append(rows, []string{"report", r.Summary.Report})
 		}

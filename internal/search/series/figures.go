@@ -3,6 +3,7 @@ package series
 import (
 	"slices"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/reporting/ci"
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
@@ -92,7 +93,7 @@ func (m *measurements) text(width int) (text string) {
 // markdown leaves at least half of a step summary to the list of runs.
 func (m *measurements) markdown() (text string) {
 	for _, caveat := range m.caveats {
-		text += "Warning: " + escape.Markdown(summary.Clip(caveat, 600)) + "\n\n"
+		text += "Warning: " + escape.Markdown(verdict.ClipLine(caveat, 600)) + "\n\n"
 	}
 	for _, t := range m.tables {
 		text += t.Markdown(ci.MarkdownBytes/3 - len(text))

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
@@ -258,7 +259,7 @@ func (s *Series) markdown() string {
 	b.WriteString(s.measure().markdown())
 	runs := table.Table{Columns: table.Words("", "run", "verdict", "reason")}
 	for _, r := range s.results {
-		runs.Add(campaign.Mark(r.Exit()), s.label(r.Name), reports.Word(r.Exit()), summary.Clip(titled(r), 300))
+		runs.Add(campaign.Mark(r.Exit()), s.label(r.Name), reports.Word(r.Exit()), verdict.ClipLine(titled(r), 300))
 	}
 	b.WriteString(runs.Markdown(ci.MarkdownBytes / 2))
 	if len(s.left()) > 0 {

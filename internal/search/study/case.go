@@ -15,7 +15,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/internal/reduce"
 	"github.com/whitewater-kv/whitewater/internal/search/regression"
 	"github.com/whitewater-kv/whitewater/internal/search/settings"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -169,7 +168,7 @@ func (c *Case) ShownBy(seen *symptom.Symptom) bool {
 func (c *Case) FactRows() (rows [][]string) {
 	label := "observed"
 	for _, fact := range c.Facts {
-		rows, label = append(rows, []string{label, summary.Clip(fact, 400)}), ""
+		rows, label = append(rows, []string{label, verdict.ClipLine(fact, 400)}), ""
 	}
 	return rows
 }

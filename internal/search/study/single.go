@@ -16,7 +16,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/regression"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -192,7 +191,7 @@ func listed(lines []string) string {
 }
 
 func (t *Single) resultRows() [][]string {
-	rows := append([][]string{{"proof", summary.Clip(t.Symptom.First, 400)}}, t.FactRows()...)
+	rows := append([][]string{{"proof", verdict.ClipLine(t.Symptom.First, 400)}}, t.FactRows()...)
 	if t.Takes != nil {
 		rows = append(rows, []string{"takes", t.TakesLine()})
 	}

@@ -7,7 +7,7 @@ package inside
 import (
 	"time"
 
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
@@ -40,7 +40,7 @@ type Job struct {
 
 // News is a line that the harness writes for the progress display. It writes one at least every simulated second.
 type News struct {
-	Snapshot *terminal.Snapshot `json:",omitempty"`
+	Snapshot *progress.Snapshot `json:",omitempty"`
 	Event    string             `json:",omitempty"`
 	At       time.Duration      `json:",omitempty"` // of the event
 	// Stored is the folder of the run, as soon as there is one.

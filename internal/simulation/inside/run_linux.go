@@ -23,7 +23,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/fit"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
-	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/reporting/progress"
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 	"github.com/whitewater-kv/whitewater/internal/stores/maelstrom"
@@ -156,7 +156,7 @@ func useClient(ctx context.Context, cfg *harness.Config, job Job, on *simulated.
 	return fit.Handshake(ctx, cfg.Scenario, job.Store, &client)
 }
 
-// reporter implements terminal.Progress. It always writes the same, whatever is shown of it.
+// reporter implements progress.Display. It always writes the same, whatever is shown of it.
 type reporter struct {
 	mu sync.Mutex
 	to *json.Encoder
@@ -168,7 +168,7 @@ func (r *reporter) send(n News) {
 	_ = r.to.Encode(n) // a run doesn't need its display
 }
 
-func (r *reporter) Show(s terminal.Snapshot)            { r.send(News{Snapshot: &s}) }
+func (r *reporter) Show(s progress.Snapshot)            { r.send(News{Snapshot: &s}) }
 func (r *reporter) Event(at time.Duration, text string) { r.send(News{Event: text, At: at}) }
 func (*reporter) Close()                                {}
 

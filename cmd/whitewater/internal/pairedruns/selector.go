@@ -10,12 +10,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/whitewater-kv/whitewater/checker/verdict"
 	"github.com/whitewater-kv/whitewater/cmd/whitewater/internal/followup"
 	"github.com/whitewater-kv/whitewater/internal/reporting/compare"
 	"github.com/whitewater-kv/whitewater/internal/reporting/listing"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/text/spelling"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/store"
 )
@@ -51,7 +51,7 @@ func selected(root, ref string) ([]string, error) {
 		case !isField(path):
 			return nil, failure.Usagef("%s: %w", ref, invalid)
 		case len(folders) == 0:
-			return nil, failure.Usagef("no run in %s has %s; values of %s: %s", root, ref, path, summary.Clip(strings.Join(slices.Sorted(maps.Keys(others)), "; "), 300))
+			return nil, failure.Usagef("no run in %s has %s; values of %s: %s", root, ref, path, verdict.ClipLine(strings.Join(slices.Sorted(maps.Keys(others)), "; "), 300))
 		}
 	}
 	return latestExperiment(root, folders, settings), nil

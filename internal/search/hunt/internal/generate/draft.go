@@ -14,7 +14,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/search/settings"
 	"github.com/whitewater-kv/whitewater/internal/text/units"
 	"github.com/whitewater-kv/whitewater/nemesis"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -208,7 +207,7 @@ func (sp *Space) finish(s *draft) *scenarios.Scenario {
 	if !sp.simulated || sp.BlackBox {
 		s.Timing = base.Timing
 	}
-	s.Name, s.Doc, s.Expect, s.Hunt, s.Checks, s.Claims, s.Abort = summary.HuntScenario, base.Doc, base.Expect, scenarios.Hunting{}, base.Checks, base.Claims, base.Abort
+	s.Name, s.Doc, s.Expect, s.Hunt, s.Checks, s.Claims, s.Abort = history.HuntScenario, base.Doc, base.Expect, scenarios.Hunting{}, base.Checks, base.Claims, base.Abort
 	l.Level, l.Consistency, l.Judge, l.Warmup = base.Load.Level, base.Load.Consistency, base.Load.Judge, 0
 	sp.limitRate(l)
 	// The size of values that the hunt draws for its loads doesn't limit the last write, but the user's does, and so does a target file's max-value.

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/cluster/profile"
+	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/corpus"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt/internal/schedule"
 	"github.com/whitewater-kv/whitewater/internal/search/internal/answers"
 	"github.com/whitewater-kv/whitewater/reports"
-	"github.com/whitewater-kv/whitewater/reports/summary"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
@@ -68,7 +68,7 @@ func (g programs) Observe(r *Run) {
 func portableProgram(s *scenarios.Scenario) *scenarios.Scenario {
 	p, t := scenarios.Default(), s.Target
 	t.Name, t.Binary, t.Etcd, t.Version, t.Client = p.Target.Name, "", "", "", ""
-	p.Name, p.Target, p.Load.Program, p.Load.Level = summary.HuntScenario, t, s.Load.Program, s.Load.Level
+	p.Name, p.Target, p.Load.Program, p.Load.Level = history.HuntScenario, t, s.Load.Program, s.Load.Level
 	return p
 }
 
@@ -138,7 +138,7 @@ func (g programs) newProgram(rng Random, wish program.Wish) *scenarios.Scenario 
 func (sp *Space) finishProgram(s *draft, steps []program.Step) *scenarios.Scenario {
 	sp.applyUserSettings(s)
 	base := sp.Base
-	s.Name, s.Doc, s.Expect, s.Checks, s.Checker = summary.HuntScenario, base.Doc, base.Expect, nil, base.Checker
+	s.Name, s.Doc, s.Expect, s.Checks, s.Checker = history.HuntScenario, base.Doc, base.Expect, nil, base.Checker
 	s.Claims, s.Abort, s.Hunt, s.Faults = nil, scenarios.Abort{}, scenarios.Hunting{}, scenarios.Default().Faults
 	s.Load, s.Timing, s.Target.FileSystem = scenarios.Default().Load, scenarios.Timing{}, ""
 	s.Load.MaxRate = sp.Base.Load.MaxRate
