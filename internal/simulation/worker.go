@@ -49,16 +49,18 @@ func MaybeWork() bool {
 		return false
 	}
 	os.Unsetenv(workerVariable)
-	if err := dialog.Serve(os.Stdin, os.Stdout, answer); err != nil {
+	var codec dialog.Codec
+	serve := func(question []byte) []byte { return answer(&codec, question) }
+	if err := dialog.Serve(os.Stdin, os.Stdout, serve); err != nil {
 		fmt.Fprintln(os.Stderr, "whitewater's worker:", err)
 	}
 	return true
 }
 
-func answer(question []byte) []byte {
+func answer(codec *dialog.Codec, question []byte) []byte {
 	var o order
 	d := delivery{Processors: runtime.GOMAXPROCS(0)}
-	err := dialog.Decode(question, &o)
+	err := codec.Decode(question, &o)
 	if err == nil && o.Job != nil {
 		before := spentHere()
 		err = o.carryOut(&d)
@@ -67,7 +69,7 @@ func answer(question []byte) []byte {
 	if err != nil {
 		d = delivery{Failure: err.Error()}
 	}
-	return dialog.Encode(d)
+	return codec.Encode(d)
 }
 
 func (o *order) carryOut(d *delivery) error {

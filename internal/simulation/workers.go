@@ -31,6 +31,7 @@ type worker struct {
 	cluster.Partner
 	on    cluster.Outpost
 	place int
+	codec dialog.Codec
 }
 
 // longestOrder limits one simulation on another machine. One that is stuck ends by itself long before.
@@ -42,7 +43,7 @@ func StartWorkers(ctx context.Context, machines []cluster.Outpost, lost func(mac
 	for _, m := range machines {
 		for place, processors := 0, 1; place < processors; place++ {
 			partner, err := m.StartPartner(ctx, machine.Command{Name: fmt.Sprint("worker-", place+1), Env: []string{workerVariable + "=1"}, Forks: true})
-			w, d := &worker{partner, m, place}, delivery{}
+			w, d := &worker{Partner: partner, on: m, place: place}, delivery{}
 			if err == nil {
 				d, err = w.ask(ctx, order{})
 			}
@@ -134,9 +135,9 @@ func (w *worker) carryOut(ctx context.Context, p *prepared) (d delivery, err err
 func (w *worker) ask(ctx context.Context, o order) (d delivery, err error) {
 	ctx, cancel := context.WithTimeout(ctx, longestOrder)
 	defer cancel()
-	data, err := w.Ask(ctx, dialog.Encode(o))
+	data, err := w.Ask(ctx, w.codec.Encode(o))
 	if err == nil {
-		err = dialog.Decode(data, &d)
+		err = w.codec.Decode(data, &d)
 	}
 	if err == nil && d.Failure != "" {
 		err = errors.New(d.Failure)

@@ -31,20 +31,25 @@ func (h *fakeHost) Describe() machine.Description { return machine.Description{N
 func (h *fakeHost) Install(_ context.Context, path string) (string, error) { return h.name + path, nil }
 
 func (h *fakeHost) StartPartner(context.Context, machine.Command) (cluster.Partner, error) {
-	return h, nil
+	return &fakeWorker{host: h}, nil
 }
 
-func (h *fakeHost) Close() error { return nil }
+type fakeWorker struct {
+	host  *fakeHost
+	codec dialog.Codec
+}
 
-func (h *fakeHost) Ask(_ context.Context, question []byte) ([]byte, error) {
+func (w *fakeWorker) Close() error { return nil }
+
+func (w *fakeWorker) Ask(_ context.Context, question []byte) ([]byte, error) {
 	var o order
-	if err := dialog.Decode(question, &o); err != nil || o.Job == nil {
-		return dialog.Encode(delivery{Processors: 2}), err
+	if err := w.codec.Decode(question, &o); err != nil || o.Job == nil {
+		return w.codec.Encode(delivery{Processors: 2}), err
 	}
-	if h.left.Add(-1) < 0 {
+	if w.host.left.Add(-1) < 0 {
 		return nil, errors.New("the connection has ended")
 	}
-	return dialog.Encode(delivery{Problem: o.Programs["server"], Spent: time.Second}), nil
+	return w.codec.Encode(delivery{Problem: o.Programs["server"], Spent: time.Second}), nil
 }
 
 // No run is lost with a machine, as long as another one is left.

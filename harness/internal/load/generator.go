@@ -27,6 +27,7 @@ const GeneratorVariable = "WHITEWATER_LOAD_GENERATOR"
 // Generator sends a part of a run's load.
 type Generator struct {
 	drivers []cluster.Driver
+	codec   dialog.Codec
 	began   time.Time  // zero of its clock before it knows the run's
 	part    *Workloads // nil until it is prepared
 	stop    context.CancelFunc
@@ -41,7 +42,7 @@ func NewGenerator(drivers []cluster.Driver) *Generator {
 // order is what the harness asks of a load generator: to prepare, to start, to read its clock, or, if none of them is set, to go on and say
 // what is new.
 type order struct {
-	Prepare []byte        // a task. It is encoded by itself, because its many types would go with every question otherwise
+	Prepare *task
 	Start   time.Duration // of the run's clock
 	Clock   bool
 	Shut    map[history.NodeID]time.Duration
@@ -82,24 +83,20 @@ type news struct {
 func (g *Generator) Answer(question []byte) []byte {
 	var o order
 	var n news
-	err := dialog.Decode(question, &o)
+	err := g.codec.Decode(question, &o)
 	if err == nil {
 		n, err = g.obey(o)
 	}
 	if err != nil {
 		n.Err = err.Error()
 	}
-	return dialog.Encode(n)
+	return g.codec.Encode(n)
 }
 
 func (g *Generator) obey(o order) (n news, err error) {
 	switch {
 	case o.Prepare != nil:
-		var t task
-		if err := dialog.Decode(o.Prepare, &t); err != nil {
-			return n, err
-		}
-		return n, g.prepare(&t)
+		return n, g.prepare(o.Prepare)
 	case g.part == nil:
 		machine, _ := clocks.Machine(g.began)
 		return news{Now: time.Since(g.began), Machine: machine}, nil

@@ -94,6 +94,7 @@ func (r *remote) start(ctx context.Context, c *cluster.Cluster, run *store.Run) 
 // remote is a generator as the harness sees it.
 type remote struct {
 	cluster.Partner
+	codec    dialog.Codec
 	number   int                            // from 1
 	here     bool                           // on this machine
 	ways     map[history.NodeID]cluster.Way // to the members
@@ -113,7 +114,7 @@ func (g *generators) assign(ctx context.Context) error {
 			Warmup: plan.Warmup, Duration: plan.Duration, Timeout: plan.Timeout, Seed: uint64(plan.Seed), View: g.View, Limited: g.Budget.LimitsSpace()}
 		t.Epoch, err = r.epoch(ctx, g.Rec)
 		if err == nil {
-			_, err = r.tell(ctx, order{Prepare: dialog.Encode(t)})
+			_, err = r.tell(ctx, order{Prepare: &t})
 		}
 		if err != nil {
 			return fmt.Errorf("load generator %d: %w", r.number, err)
@@ -124,11 +125,11 @@ func (g *generators) assign(ctx context.Context) error {
 
 // tell asks a generator. An error that it answers is returned, too.
 func (r *remote) tell(ctx context.Context, o order) (n news, err error) {
-	answer, err := r.Ask(ctx, dialog.Encode(o))
+	answer, err := r.Ask(ctx, r.codec.Encode(o))
 	if err != nil {
 		return n, err
 	}
-	if err := dialog.Decode(answer, &n); err != nil {
+	if err := r.codec.Decode(answer, &n); err != nil {
 		return n, err
 	}
 	if n.Err != "" {
