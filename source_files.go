@@ -70,6 +70,7 @@ import "embed"
 //go:embed internal/findings/shortage/*[^t].go
 //go:embed internal/findings/symptom/*[^t].go
 //go:embed internal/fit/*[^t].go internal/fit/client.go internal/fit/fit.go
+//go:embed internal/fit/storeclient/storeclient.go
 //go:embed internal/machine/alarm/*[^t].go
 //go:embed internal/machine/budget/*[^t].go internal/machine/budget/budget.go
 //go:embed internal/machine/cache/*[^t].go

@@ -20,7 +20,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/leaders"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/trial"
-	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
 // useClientProgram has a client program send the load, and everything else, too, if the cluster has no clients of its own.
@@ -158,9 +157,3 @@ func ownBuiltIn(p *Plan, client clients.Program) *clients.Program {
 
 // Provide builds the programs that a store lacks for a run in real time, from the packages that its target file names for simulations.
 func Provide(ctx context.Context, store *target.Store) error { return fit.Provide(ctx, store) }
-
-// ClientOf returns the client program for the store of a target file, or the one that the scenario names instead. Provide builds it if that is
-// necessary.
-func ClientOf(s *scenarios.Scenario, store *target.Store) (clients.Program, error) {
-	return fit.ClientOf(s, store)
-}

@@ -22,6 +22,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/machine/budget"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
+	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/secrets"
 )
@@ -46,6 +47,8 @@ type Program struct {
 	Concurrent bool
 	// BuiltIn makes clients inside this process, in place of the program's; nil = processes are started.
 	BuiltIn *described.Clients
+	// Speak returns the client of a test program for the built-in clients, and a function that ends it; nil = they only have plain requests.
+	Speak func(context.Context, *cluster.Cluster, *Program) (program.Speaker, func())
 	// Redactor removes secrets from what is quoted of the program's output.
 	Redactor secrets.Redactor
 	// Start starts the program on another machine than the usual one, and returns its input and output; nil = not needed. The command's

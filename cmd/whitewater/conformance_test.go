@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/places/hosts/hoststest"
 	"github.com/whitewater-kv/whitewater/internal/places/sites"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -81,7 +82,7 @@ func (l launched) launch(t *testing.T) (capability.Gaps, *cluster.Cluster) {
 	must(err)
 	if store != nil {
 		fit.ChangeStore(s, l.target, store)
-		must(fit.Greet(t.Context(), s, store, false))
+		must(storeclient.Greet(t.Context(), s, store, false))
 	}
 	spec := harness.SpecOf(s)
 	if l.onHost {

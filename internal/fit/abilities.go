@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,40 +11,8 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
-	"github.com/whitewater-kv/whitewater/scenarios"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
-
-// Greet starts a store's client program once, and sets store.Supports to what it offers. Impossible, Sendable, and Gaps then say which faults,
-// workloads, and checks the store has. The client is the scenario's, or else the file's; if runs are simulated, or if the file has no
-// other, it is simulate.client, which is built for this machine. A store with the built-in client has nothing to ask.
-func Greet(ctx context.Context, s *scenarios.Scenario, store *target.Store, simulated bool) error {
-	if store.API != "" {
-		return nil
-	}
-	asked := *store
-	if s.Target.Client == "" {
-		if err := provideClient(ctx, &asked, simulated); err != nil {
-			return err
-		}
-	}
-	client, err := ClientOf(s, &asked)
-	if err != nil {
-		return err
-	}
-	if err := client.Check(ctx, []history.Kind{history.Get, history.Put}); err != nil { // the faults' probes need these
-		return fmt.Errorf("client %s: %w", client.Name, err)
-	}
-	store.Supports = client.Supports
-	return nil
-}
-
-// GreetAnyClient is Greet for either kind of time. If no client starts, the store's requests stay unknown, and a run will say why.
-func GreetAnyClient(ctx context.Context, s *scenarios.Scenario, store *target.Store) {
-	if Greet(ctx, s, store, false) != nil {
-		_ = Greet(ctx, s, store, true)
-	}
-}
 
 // Sendable returns the workloads that a store has after Greet, with only those operations in their mixes that its client can send.
 func Sendable(store *target.Store, all []workloads.Workload) (left []workloads.Workload) {

@@ -31,7 +31,7 @@ func Provide(ctx context.Context, store *target.Store) error {
 		}
 	}
 	first := store.EachBuild()[0]
-	err := provideClient(ctx, first, false)
+	err := ProvideClient(ctx, first, false)
 	store.Built = first.Built
 	return err
 }
@@ -54,8 +54,8 @@ func BuildServer(ctx context.Context, store *target.Store) (err error) {
 	return err
 }
 
-// provideClient builds the package of a store's client, if the store has no other one, or if its runs are simulated.
-func provideClient(ctx context.Context, store *target.Store, simulated bool) (err error) {
+// ProvideClient builds the package of a store's client, if the store has no other one, or if its runs are simulated.
+func ProvideClient(ctx context.Context, store *target.Store, simulated bool) (err error) {
 	if pkg := store.Simulate.Client; pkg != "" && (simulated || store.Client == "" || absent(store, store.Client)) {
 		store.Built.Client, err = buildPackage(ctx, store.Folder, pkg, nil)
 	}

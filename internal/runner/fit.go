@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
@@ -183,7 +184,7 @@ func dropForeignMixes(l *scenarios.Load, asked func(path string) bool) (notes []
 // that of a workload.
 func (r *Runner) fitMix(ctx context.Context, c *Checked, store *target.Store) {
 	s := c.Scenario
-	if len(s.Load.Mix) == 0 || store.API != "" || fit.Greet(ctx, s, store, r.Simulated) != nil {
+	if len(s.Load.Mix) == 0 || store.API != "" || storeclient.Greet(ctx, s, store, r.Simulated) != nil {
 		return // Prepare says why the program doesn't start
 	}
 	if mix, left := fit.Mix(&s.Load, store.Supports); mix != nil {

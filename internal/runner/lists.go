@@ -7,6 +7,7 @@ import (
 
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/workloads"
 )
@@ -18,7 +19,7 @@ func (r *Runner) addLists(ctx context.Context, req *Request, c *Checked, store *
 	if store == nil || store.API != "" || !req.Default || req.Search || choosesLoad {
 		return
 	}
-	if fit.Greet(ctx, s, store, r.Simulated) != nil || len(fit.Sendable(store, []workloads.Workload{lists})) == 0 {
+	if storeclient.Greet(ctx, s, store, r.Simulated) != nil || len(fit.Sendable(store, []workloads.Workload{lists})) == 0 {
 		return // Prepare says why a client program doesn't start
 	}
 	if len(s.Claims) > 0 {

@@ -14,6 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/harness/campaign"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/simulation"
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
@@ -158,7 +159,7 @@ func (r *Runner) clientOf(ctx context.Context, s *scenarios.Scenario, store *tar
 	client, err := fit.ShellClient(s.Target.Client), error(nil)
 	switch {
 	case store != nil && store.API == "":
-		client, err = fit.ClientOf(s, store)
+		client, err = storeclient.Of(s, store)
 	case !HasClientProgram(s):
 		return nil, nil
 	case r.Etcd != nil:

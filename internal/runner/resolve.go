@@ -9,6 +9,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/stores/traits"
 	"github.com/whitewater-kv/whitewater/nemesis"
@@ -61,9 +62,9 @@ func (r *Runner) resolve(ctx context.Context, req *Request, c *Checked, store *t
 	switch {
 	case store == nil || !fit.NeedsClient(subjects):
 	case req.Anywhere:
-		fit.GreetAnyClient(ctx, s, store)
+		storeclient.GreetAnyClient(ctx, s, store)
 	default:
-		_ = fit.Greet(ctx, s, store, r.Simulated) // the run says why a client doesn't start
+		_ = storeclient.Greet(ctx, s, store, r.Simulated) // the run says why a client doesn't start
 	}
 	var gaps capability.Gaps
 	if env := (fit.Environment{Scenario: s}); req.Anywhere {

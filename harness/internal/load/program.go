@@ -12,8 +12,6 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/program"
 	"github.com/whitewater-kv/whitewater/internal/program/play"
 	"github.com/whitewater-kv/whitewater/internal/records/problems"
-	"github.com/whitewater-kv/whitewater/internal/stores/described"
-	"github.com/whitewater-kv/whitewater/internal/stores/described/grpc"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 )
 
@@ -71,11 +69,11 @@ func (s *steps) speaker(ctx context.Context) (program.Speaker, func()) {
 	if client == nil {
 		return plain, plain.Close
 	}
-	plain.Supports = client.Supports
-	if client.BuiltIn == nil || !client.BuiltIn.API.Is(described.GRPC) {
-		return plain, plain.Close
+	if client.Speak != nil {
+		return client.Speak(ctx, c, client)
 	}
-	return grpc.Speak(ctx, plain, client.BuiltIn)
+	plain.Supports = client.Supports
+	return plain, plain.Close
 }
 
 // lacks reports whether a fault needs requests that the store's client doesn't have, although its cluster has the lever.

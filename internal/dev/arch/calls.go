@@ -24,8 +24,9 @@ const oneWay = "only internal/runner turns a scenario into a run, so that all en
 
 var bans = []ban{
 	{pkg: modulePrefix + "harness", in: "source", only: entryPoints, why: oneWay,
-		names: strings.Fields("Run Resolve Provide ClientOf")},
+		names: strings.Fields("Run Resolve Provide")},
 	{pkg: modulePrefix + "internal/fit", but: []string{"Checks"}, in: "source", only: entryPoints, why: oneWay},
+	{pkg: modulePrefix + "internal/fit/storeclient", in: "source", only: entryPoints, why: oneWay},
 	{pkg: modulePrefix + "internal/simulation", names: []string{"Check"}, in: "source", only: entryPoints, why: oneWay},
 	{pkg: modulePrefix + "scenarios", names: []string{"Find", "LoadTarget"}, in: "source", only: entryPoints, why: oneWay},
 	{pkg: "log", in: "all", why: "logs go to a passed *slog.Logger"},

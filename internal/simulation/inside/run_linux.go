@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/cluster/machine"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/fit"
@@ -27,6 +28,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/seed"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
 	"github.com/whitewater-kv/whitewater/internal/stores/maelstrom"
+	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/internal/text/jsonfile"
 	"github.com/whitewater-kv/whitewater/nemesis"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -35,6 +37,9 @@ import (
 
 // EtcdCompatible is etcd.Compatible in a harness that links etcd's client. Only a target file with "api: etcd" needs it.
 var EtcdCompatible func(cluster.Driver) cluster.Driver
+
+// ClientOf is storeclient.Of. The harness's main function sets it, so that the packages which only start simulations don't link gRPC.
+var ClientOf func(*scenarios.Scenario, *target.Store) (clients.Program, error)
 
 // Run carries out the job, with this driver unless the job has a store. It writes News to out. SIGINT ends the load early.
 func Run(out io.Writer, driver cluster.Driver) error {
@@ -143,7 +148,7 @@ func findProgram(_ context.Context, release, program string) (string, error) {
 
 // useClient has the store's client program send the load.
 func useClient(ctx context.Context, cfg *harness.Config, job Job, on *simulated.Machine) error {
-	client, err := harness.ClientOf(cfg.Scenario, job.Store)
+	client, err := ClientOf(cfg.Scenario, job.Store)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/stores/target"
 	"github.com/whitewater-kv/whitewater/scenarios"
@@ -19,7 +20,7 @@ func (c *Proposal) GreetBase(ctx context.Context) error {
 	if old == nil {
 		return nil
 	}
-	if err := fit.Greet(ctx, c.Pair.Base, old, c.Pair.runner.Simulated); err != nil {
+	if err := storeclient.Greet(ctx, c.Pair.Base, old, c.Pair.runner.Simulated); err != nil {
 		return failure.Environment(err)
 	}
 	sendable := fit.Sendable(old, workloads.All)

@@ -17,6 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd"
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/machine/parallel"
 	"github.com/whitewater-kv/whitewater/internal/machine/sleep"
 	"github.com/whitewater-kv/whitewater/internal/stores/described"
@@ -143,7 +144,7 @@ func (m *members) deletingClient(ctx context.Context, d Debt) (clients.Program, 
 	if _, err := os.Stat(d.ClientDir); err == nil && d.Client != "" { // the command may have relative paths
 		d.Client = "cd " + escape.Shell(d.ClientDir) + " && " + d.Client
 	}
-	program, err := harness.ClientOf(&scenarios.Scenario{Target: scenarios.Target{Client: d.Client}}, &file)
+	program, err := storeclient.Of(&scenarios.Scenario{Target: scenarios.Target{Client: d.Client}}, &file)
 	if err != nil {
 		return program, err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/capability"
 	"github.com/whitewater-kv/whitewater/internal/fit"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/runner"
 	"github.com/whitewater-kv/whitewater/internal/runner/failure"
 	"github.com/whitewater-kv/whitewater/internal/search/hunt"
@@ -44,7 +45,7 @@ func newCandidates(ctx context.Context, r *runner.Runner, base *scenarios.Scenar
 	}
 	c := &candidates{base: base, store: store, simulated: r.Simulated, options: o, faults: hunt.Faults(), workloads: hunt.Workloads()}
 	if store != nil {
-		if err := fit.Greet(ctx, base, store, r.Simulated); err != nil {
+		if err := storeclient.Greet(ctx, base, store, r.Simulated); err != nil {
 			return nil, failure.Environment(err)
 		}
 	}

@@ -8,10 +8,12 @@ import (
 	"os"
 
 	"github.com/whitewater-kv/whitewater/cluster/memkv"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/internal/simulation/inside"
 )
 
 func main() {
+	inside.ClientOf = storeclient.Of
 	if err := inside.Run(os.Stdout, memkv.Driver); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -18,6 +18,7 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/fit/storeclient"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -89,7 +90,7 @@ func run(t *testing.T, d *dialect, file description, bug string, seed uint64) re
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := harness.ClientOf(s, store)
+	client, err := storeclient.Of(s, store)
 	if err != nil {
 		t.Fatal(err)
 	}
