@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 
@@ -44,7 +45,7 @@ func Parse(file string, data []byte, names Names) (*Scenario, error) {
 	if s.Name == "" {
 		s.Name = nameOfFile(file)
 	}
-	if !nameForm.MatchString(s.Name) {
+	if !isName(s.Name) {
 		p.problem(p.closest("name", root), fmt.Sprintf("name %q: only letters, digits, dots, and dashes are allowed, because it is used as a directory name", s.Name))
 	} else if len(s.Name) > maxNameBytes {
 		p.problem(p.closest("name", root), fmt.Sprintf("name %q: it is longer than %d bytes, and is used as a directory name", s.Name, maxNameBytes))
@@ -70,8 +71,15 @@ var (
 	// notInName and notInUnicodeName match the characters that are replaced when a name is derived from that of a file.
 	notInName        = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 	notInUnicodeName = regexp.MustCompile(`[^\pL\pM\pN._-]+`)
-	nameForm         = regexp.MustCompile(`^[\pL\pN][\pL\pM\pN._-]{0,79}$`)
+	nameForm         = regexp.MustCompile(`^[\pL\pN][\pL\pM\pN._-]*$`)
 )
+
+// isName reports whether a scenario may have a name. The length isn't part of nameForm, because compiling that repetition would add
+// milliseconds to the start of every command.
+func isName(name string) bool {
+	const maxRunes = 80
+	return nameForm.MatchString(name) && utf8.RuneCountInString(name) <= maxRunes
+}
 
 // maxNameBytes leaves room for what is added to a scenario's name in file names, which may have 255 bytes.
 const maxNameBytes = 150
@@ -80,7 +88,7 @@ const maxNameBytes = 150
 // know the scenario.
 func nameOfFile(file string) string {
 	base := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-	if name := notInName.ReplaceAllString(base, "-"); nameForm.MatchString(name) {
+	if name := notInName.ReplaceAllString(base, "-"); isName(name) {
 		return name
 	}
 	return notInUnicodeName.ReplaceAllString(base, "-")

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -43,6 +44,7 @@ const AnyFault = "any"
 type Seed struct {
 	Name string // of the file, without its extension
 
+	drawing sync.Mutex // a draw writes its choices into root
 	root    *yaml.Node
 	choices []alternatives
 	most    int // alternatives of one value
@@ -103,6 +105,8 @@ func (seed *Seed) choose(pick func(n int) int) {
 
 // Draw sets the fields of a scenario that the seed has, and leaves the others. pick chooses one of n alternatives.
 func (seed *Seed) Draw(s *Scenario, pick func(n int) int) {
+	seed.drawing.Lock()
+	defer seed.drawing.Unlock()
 	seed.choose(pick)
 	table(s, Names{}).read(newParser("seed file", seed.Name, nil), seed.root) // ParseSeed has found no problem
 }

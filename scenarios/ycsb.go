@@ -46,7 +46,7 @@ func parseYCSB(file string, text []byte) (*Scenario, error) {
 
 	s := Default()
 	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-	if s.Name = notInName.ReplaceAllString(name, "-"); !nameForm.MatchString(s.Name) {
+	if s.Name = notInName.ReplaceAllString(name, "-"); !isName(s.Name) {
 		s.Name = "ycsb"
 	}
 	s.Doc, s.Target.Direct = "A YCSB workload.", true

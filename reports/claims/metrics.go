@@ -152,11 +152,16 @@ func (m Metric) family() string { return strings.TrimRight(m.Name, "0123456789."
 
 // find returns the metric with a name. Any percentile of at least 1 and less than 100 can stand for a p50.
 func find(name string) (Metric, bool) {
-	for _, m := range Metrics {
+	family := Metric{Name: name}.family()
+	for i := range Metrics {
+		if !strings.HasPrefix(Metrics[i].Name, family) {
+			continue
+		}
+		m := Metrics[i]
 		if m.Name == name {
 			return m, true
 		}
-		if !m.isMedian() || m.family() != (Metric{Name: name}).family() {
+		if !m.isMedian() || m.family() != family {
 			continue
 		}
 		if percent, err := strconv.ParseFloat(name[len(m.family()):], 64); err == nil && percent >= 1 && percent < 100 {

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/whitewater-kv/whitewater/cluster/profile"
 	"github.com/whitewater-kv/whitewater/harness"
@@ -125,12 +126,24 @@ func (sp *Space) whyUntried(seed *scenarios.Scenario) string {
 	return "the hunt ended before it was drawn; raise --budget, --runs, or its hunt.weight"
 }
 
+// parsedTemplates has the built-in templates by their directories, once a hunt has needed them.
+var parsedTemplates = struct {
+	sync.Mutex
+	byDir map[string][]*template
+}{byDir: map[string][]*template{}}
+
+// builtInTemplates returns those of a directory. All hunts of this process share them, so the caller may only change the slice.
 func builtInTemplates(dir string) []*template {
-	all, err := readSeeds(builtIn, dir, "", &profile.Profile{})
-	if err != nil {
-		panic("hunt: a built-in seed is invalid: " + err.Error())
+	parsedTemplates.Lock()
+	defer parsedTemplates.Unlock()
+	if parsedTemplates.byDir[dir] == nil {
+		all, err := readSeeds(builtIn, dir, "", &profile.Profile{})
+		if err != nil {
+			panic("hunt: a built-in seed is invalid: " + err.Error())
+		}
+		parsedTemplates.byDir[dir] = all
 	}
-	return all
+	return slices.Clone(parsedTemplates.byDir[dir])
 }
 
 // readSeeds reads the seed files of a directory, which need not exist. Errors name them as if they were below shown.
