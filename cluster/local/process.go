@@ -22,7 +22,7 @@ type Process struct {
 
 // Spent implements machine.Process.
 func (p *Process) Spent() time.Duration {
-	usage, _ := procs.ReadUsage() // only Linux has it
+	usage, _ := procs.ReadOwnUsage() // only Linux has it
 	return usage.Spent(procs.Usage{}, p.PID())
 }
 

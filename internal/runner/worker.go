@@ -105,7 +105,7 @@ func (w *worker) answer(asked []byte) []byte {
 		missing = capability.Fill(capability.Machine, thisMachine, everySubject()).Missing
 		w.limit, w.stop = capacity.Watch(workerRuns, q.Most)
 	}
-	usage, _ := procs.ReadUsage()
+	usage, _ := procs.ReadOwnUsage()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if q.Order != nil {

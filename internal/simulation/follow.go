@@ -49,7 +49,7 @@ const (
 	interruptPatience = 5 * time.Second
 
 	lookEvery  = time.Second
-	spentEvery = 10 * time.Second // of a silence; reading the processor time of all processes takes milliseconds
+	spentEvery = 10 * time.Second // of a silence; reading the processor time takes up to a millisecond
 )
 
 // follower runs the harness inside, and reads its news.
@@ -169,7 +169,7 @@ func (f *follower) await(ctx context.Context, proc *procs.Process, roomLeft func
 	look := time.NewTicker(lookEvery)
 	defer look.Stop()
 	spent := func() time.Duration {
-		usage, _ := procs.ReadUsage() // without it, only the real time counts
+		usage, _ := procs.ReadOwnUsage() // without it, only the real time counts
 		return usage.Spent(procs.Usage{}, proc.PID())
 	}
 	var quiet silence
@@ -207,7 +207,7 @@ func (f *follower) findSuspect(quiet *silence, harness int) {
 	switch {
 	case quiet.length == 0 || quiet.length%suspectEvery != 0:
 	case quiet.length == suspectEvery:
-		quiet.usage, _ = procs.ReadUsage() // without it, there is no suspect
+		quiet.usage, _ = procs.ReadOwnUsage() // without it, there is no suspect
 	default:
 		known := quiet.suspect.name != ""
 		if quiet.suspect = busiest(harness, quiet.usage); !known && quiet.suspect.name != "" && f.progress != nil {

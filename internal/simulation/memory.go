@@ -45,7 +45,7 @@ type heap struct {
 
 // heapsBelow returns those of the processes that the harness has started. Each runs in a directory with its name.
 func heapsBelow(harness int) (all []heap) {
-	usage, _ := procs.ReadUsage() // without it, there is no limit
+	usage, _ := procs.ReadOwnUsage() // without it, there is no limit
 	for _, pid := range usage.Descendants(harness) {
 		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)) // it may have ended
 		dir, _ := os.Readlink(fmt.Sprintf("/proc/%d/cwd", pid))

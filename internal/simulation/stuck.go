@@ -32,7 +32,7 @@ type suspect struct {
 
 // busiest returns the process below the harness that has used the most processor time since an earlier look, if that is suspicious.
 func busiest(harness int, since procs.Usage) (s suspect) {
-	usage, _ := procs.ReadUsage() // without it, there is no suspect
+	usage, _ := procs.ReadOwnUsage() // without it, there is no suspect
 	for _, pid := range usage.Descendants(harness) {
 		dir, err := os.Readlink(fmt.Sprintf("/proc/%d/cwd", pid))
 		if spent := usage.Spent(since, pid); err == nil && pid != harness && spent >= max(suspicious, s.spent) {

@@ -102,6 +102,6 @@ func (o *order) carryOut(d *delivery) error {
 
 // spentHere is the processor time that this process and its simulations have used so far.
 func spentHere() time.Duration {
-	usage, _ := procs.ReadUsage() // Linux has it, and simulations need Linux
+	usage, _ := procs.ReadOwnUsage() // Linux has it, and simulations need Linux
 	return usage.Spent(procs.Usage{}, os.Getpid())
 }

@@ -55,7 +55,7 @@ type machine struct {
 
 func newMachine() *machine {
 	m := &machine{cpus: runtime.GOMAXPROCS(0), usageAt: time.Now(), slowdown: 1, quickest: quickestWork()}
-	m.usage, m.measured = procs.ReadUsage()
+	m.usage, m.measured = procs.ReadOwnUsage()
 	memory, _ := room.MemoryNow()
 	m.firstMemory = memory.Free
 	return m
@@ -68,7 +68,7 @@ func (m *machine) read(ctx context.Context) reading {
 		r.delay = max(r.delay, nap(ctx, readEvery/napsPerReading))
 	}
 	r.delay = max(r.delay, time.Duration(m.diskDelay.Load()))
-	if usage, known := procs.ReadUsage(); known {
+	if usage, known := procs.ReadOwnUsage(); known {
 		now := time.Now()
 		share := usage.Spent(m.usage, os.Getpid()).Seconds() / now.Sub(m.usageAt).Seconds() / float64(m.cpus)
 		m.load += newest * (min(share, 1) - m.load)

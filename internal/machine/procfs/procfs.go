@@ -14,13 +14,16 @@ import (
 )
 
 // PIDs returns the processes that are visible.
-func PIDs() []int {
-	proc, err := os.Open("/proc")
+func PIDs() []int { return numbersIn("/proc") }
+
+// numbersIn returns the entries of a directory whose names are numbers.
+func numbersIn(path string) []int {
+	dir, err := os.Open(path)
 	if err != nil {
 		return nil
 	}
-	defer proc.Close()
-	names, _ := proc.Readdirnames(0) // it returns what it could read
+	defer dir.Close()
+	names, _ := dir.Readdirnames(0) // it returns what it could read
 	return Numbers(names)
 }
 
@@ -36,9 +39,8 @@ func Numbers(words []string) (all []int) {
 
 // Children returns the processes that any thread of a process has started or adopted.
 func Children(pid int) (pids []int) {
-	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid)) // the pattern is valid
-	for _, list := range lists {
-		text, _ := os.ReadFile(list) // the thread may have ended
+	for _, thread := range numbersIn(fmt.Sprintf("/proc/%d/task", pid)) {
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/children", pid, thread)) // the thread may have ended
 		pids = append(pids, Numbers(strings.Fields(string(text)))...)
 	}
 	return pids

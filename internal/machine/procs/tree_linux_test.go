@@ -134,8 +134,10 @@ func TestUsageCountsTheServerForItsStartScript(t *testing.T) {
 	for way := range startScripts {
 		p, server := startServer(t, way)
 		pid, _, _ := parse(server)
-		if usage, _ := ReadUsage(); !usage.below(pid, p.PID()) || !slices.Contains(usage.Descendants(os.Getpid()), pid) {
-			t.Errorf("a server that is started by %s counts as another program", way)
+		for _, read := range []func() (Usage, bool){ReadUsage, ReadOwnUsage} {
+			if usage, _ := read(); !usage.below(pid, p.PID()) || !slices.Contains(usage.Descendants(os.Getpid()), pid) {
+				t.Errorf("a server that is started by %s counts as another program", way)
+			}
 		}
 	}
 }

@@ -4,6 +4,9 @@ package procs
 
 import (
 	"fmt"
+	"maps"
+	"os"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,18 +24,53 @@ func ReadUsage() (Usage, bool) {
 	u := ReadProcessors()
 	u.processes = map[int]process{}
 	for _, pid := range procfs.PIDs() {
-		if fields, err := stat(fmt.Sprintf("/proc/%d/stat", pid)); err == nil { // otherwise it has ended
-			parent, _ := strconv.Atoi(fields[1])
-			u.processes[pid] = process{parent: parent, cpu: ticks(fields[11:15])}
-		}
+		u.read(pid)
 	}
-	roots := orphanWatchdog.rootsByMark()
-	for pid := range u.processes {
-		if root, marked := roots[markOf(pid)]; marked {
-			u.Adopt(pid, root)
-		}
+	for pid, root := range markedProcesses() {
+		u.Adopt(pid, root)
 	}
 	return u, u.All > 0 && len(u.processes) > 0
+}
+
+// ReadOwnUsage is the part of ReadUsage that is about this process and its descendants. It doesn't read the files of other processes, so
+// it is much cheaper on a machine that has many.
+func ReadOwnUsage() (Usage, bool) {
+	u := Usage{processes: map[int]process{}}
+	marked := markedProcesses()
+	pending := append(slices.Collect(maps.Keys(marked)), os.Getpid())
+	for i := 0; i < len(pending); i++ {
+		if _, isKnown := u.processes[pending[i]]; !isKnown {
+			u.read(pending[i])
+			pending = append(pending, procfs.Children(pending[i])...)
+		}
+	}
+	for pid, root := range marked {
+		u.Adopt(pid, root)
+	}
+	return u, len(u.processes) > 0
+}
+
+// read adds a process, unless it has ended.
+func (u Usage) read(pid int) {
+	if fields, err := stat(fmt.Sprintf("/proc/%d/stat", pid)); err == nil {
+		parent, _ := strconv.Atoi(fields[1])
+		u.processes[pid] = process{parent: parent, cpu: ticks(fields[11:15])}
+	}
+}
+
+// markedProcesses returns the processes of our trees, each with the root of its tree.
+func markedProcesses() map[int]int {
+	roots := orphanWatchdog.rootsByMark()
+	if len(roots) == 0 {
+		return nil
+	}
+	marked := map[int]int{}
+	for _, pid := range procfs.PIDs() {
+		if root, isOurs := roots[markOf(pid)]; isOurs {
+			marked[pid] = root
+		}
+	}
+	return marked
 }
 
 // ReadProcessors is the part of ReadUsage that isn't about processes. It returns zeros if the system doesn't provide that.

@@ -23,6 +23,19 @@ func TestProcessors(t *testing.T) {
 	}
 }
 
+// Our own usage has the descendants, and no other process.
+func TestOwnUsage(t *testing.T) {
+	p := shell(t, "(while :; do :; done) & wait", 0)
+	until(t, "the grandchild's work counts", func() bool {
+		own, _ := ReadOwnUsage()
+		return len(own.Descendants(p.PID())) == 1 && own.Spent(Usage{}, p.PID()) >= 50*time.Millisecond
+	})
+	own, _ := ReadOwnUsage()
+	if _, hasParent := own.processes[os.Getppid()]; hasParent || !own.below(p.PID(), os.Getpid()) {
+		t.Errorf("our own processes are %v", own.processes)
+	}
+}
+
 // The work of a child counts for this process.
 func TestSpent(t *testing.T) {
 	before, ok := ReadUsage()

@@ -7,6 +7,9 @@ import "github.com/whitewater-kv/whitewater/cluster/levers"
 // ReadUsage returns false, because this system doesn't provide the usage.
 func ReadUsage() (Usage, bool) { return Usage{}, false }
 
+// ReadOwnUsage returns false, for the same reason.
+func ReadOwnUsage() (Usage, bool) { return Usage{}, false }
+
 // ReadProcessors returns zeros, for the same reason.
 func ReadProcessors() Usage { return Usage{} }
 

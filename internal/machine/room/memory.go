@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/whitewater-kv/whitewater/internal/machine/platform"
 )
@@ -26,23 +27,39 @@ func MemoryNow() (Memory, bool) {
 	if !platform.Linux {
 		return Memory{}, false
 	}
-	return memory(os.DirFS("/"))
+	return memory(os.DirFS("/"), ownCgroups())
 }
 
-func memory(root fs.FS) (m Memory, ok bool) {
+// ownCgroups only looks for the groups once, because that costs more than reading their figures. Their limits may still change.
+var ownCgroups = sync.OnceValue(func() []cgroup { return cgroupsOf(os.DirFS("/")) })
+
+func memory(root fs.FS, groups []cgroup) (m Memory, ok bool) {
 	if m.Free, ok = value(root, "proc/meminfo", "MemAvailable:"); !ok {
 		return Memory{}, false
 	}
 	m.Used, _ = value(root, "proc/self/status", "RssAnon:")
 	m.Used, m.Free = m.Used<<10, m.Free<<10
-	for _, v := range cgroupVersions {
-		for _, folder := range v.folders(root) {
-			if free := v.free(root, folder); free < m.Free {
-				m.Free, m.Limited = free, true
-			}
+	for _, group := range groups {
+		if free := group.free(root); free < m.Free {
+			m.Free, m.Limited = free, true
 		}
 	}
 	return m, true
+}
+
+// cgroup is a control group whose limit applies to this process.
+type cgroup struct {
+	cgroupVersion
+	folder string
+}
+
+func cgroupsOf(root fs.FS) (all []cgroup) {
+	for _, v := range cgroupVersions {
+		for _, folder := range v.folders(root) {
+			all = append(all, cgroup{v, folder})
+		}
+	}
+	return all
 }
 
 // cgroupVersion says where a version of Linux's control groups keeps its figures.
@@ -59,14 +76,18 @@ var cgroupVersions = []cgroupVersion{
 }
 
 // free is what a group's limit leaves. Cached files count as free, because the kernel drops them before it kills a process.
-func (v cgroupVersion) free(root fs.FS, folder string) int64 {
-	limit, limited := value(root, path.Join(folder, v.limit), "")
-	usage, known := value(root, path.Join(folder, v.usage), "")
-	if !limited || !known {
+func (g cgroup) free(root fs.FS) int64 {
+	const noLimit = 1 << 62 // version 1 shows nearly the largest number instead of "max"
+	limit, limited := value(root, path.Join(g.folder, g.limit), "")
+	if !limited || limit >= noLimit {
+		return math.MaxInt64
+	}
+	usage, known := value(root, path.Join(g.folder, g.usage), "")
+	if !known {
 		return math.MaxInt64
 	}
 	for _, name := range []string{"active_file", "inactive_file"} {
-		cached, _ := value(root, path.Join(folder, "memory.stat"), v.cache+name)
+		cached, _ := value(root, path.Join(g.folder, "memory.stat"), g.cache+name)
 		usage -= cached
 	}
 	return max(0, limit-max(usage, 0))

@@ -48,11 +48,11 @@ func TestMemory(t *testing.T) {
 		if test.free == 0 {
 			want.Free, want.Limited = 8000<<10, false
 		}
-		if got, ok := memory(root); got != want || !ok {
+		if got, ok := memory(root, cgroupsOf(root)); got != want || !ok {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)
 		}
 	}
-	if _, ok := memory(fstest.MapFS{}); ok {
+	if _, ok := memory(fstest.MapFS{}, nil); ok {
 		t.Error("memory is known without /proc")
 	}
 }
