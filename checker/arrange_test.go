@@ -22,14 +22,14 @@ var numberings = map[string]func(position int, op *history.Op){
 }
 
 func TestShufflingChangesNoVerdict(t *testing.T) {
-	for seed := range uint64(tier.Rounds(20, 200)) {
+	for seed := range uint64(tier.Rounds(t, 20, 200)) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		compareWithShuffled(t, rng, "a valid history", generate.History(rng, anyOptions(rng)))
 	}
 	mutations := generate.Mutations()
 	rng := rand.New(rand.NewPCG(1, 7))
 	rng.Shuffle(len(mutations), reflect.Swapper(mutations))
-	for round := range tier.Rounds(len(mutations), 10*len(mutations)) {
+	for round := range tier.Rounds(t, len(mutations), 10*len(mutations)) {
 		m := mutations[round%len(mutations)]
 		h := generate.History(rng, m.Base)
 		for !m.Apply(h, rng) {

@@ -18,7 +18,7 @@ func TestDurable(t *testing.T) { runCases(t, "durable", check.Alone(keys.Durable
 // Final reads that come while others still write raise no alarm.
 func TestDurableAtAnyTime(t *testing.T) {
 	verdicts := map[Verdict]int{}
-	for seed := range uint64(tier.Rounds(500, 50_000)) {
+	for seed := range uint64(tier.Rounds(t, 500, 50_000)) {
 		rng := rand.New(rand.NewPCG(seed, 51))
 		h := generate.History(rng, anyOptions(rng))
 		for i := range h.Ops {

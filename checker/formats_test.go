@@ -278,7 +278,7 @@ func TestFormatsTwin(t *testing.T) {
 		t.Run(form.name, func(t *testing.T) {
 			t.Parallel()
 			verdicts := map[Verdict]int{}
-			n := tier.Rounds(1000, 20_000)
+			n := tier.Rounds(t, 1000, 20_000)
 			for seed := range uint64(n) {
 				s := &loadSorts[seed%uint64(len(loadSorts))]
 				calls := drawn(rand.New(rand.NewPCG(seed, 31)), s)

@@ -13,7 +13,7 @@ import (
 // Every planted violation is caught by the checkers that should, and by no others than may; before it was planted,
 // nothing was.
 func TestMutationsAreCaught(t *testing.T) {
-	want := tier.Rounds(6, 200)
+	want := tier.Rounds(t, 6, 200)
 	mutations := generate.Mutations()
 	if len(mutations) < 40 {
 		t.Errorf("%d mutations", len(mutations))

@@ -50,7 +50,7 @@ func wholeStore(rng *rand.Rand) generate.Options {
 // Without revisions nothing fires on what is right either, and most of it is decided.
 func TestNoFalseAlarmWithoutRevisions(t *testing.T) {
 	verdicts := map[string]int{}
-	for seed := range uint64(tier.Rounds(100, 10_000)) {
+	for seed := range uint64(tier.Rounds(t, 100, 10_000)) {
 		rng := rand.New(rand.NewPCG(seed, 31))
 		h := generate.History(rng, wholeStore(rng))
 		res := Judge(context.Background(), h, []string{"linearizable"}, Limits{Timeout: 3 * time.Second})[0]
@@ -68,7 +68,7 @@ func TestNoFalseAlarmWithoutRevisions(t *testing.T) {
 // Compactions and what they refuse raise no alarm.
 func TestNoFalseAlarmOfCompactions(t *testing.T) {
 	refused := 0
-	for seed := range uint64(tier.Rounds(100, 5_000)) {
+	for seed := range uint64(tier.Rounds(t, 100, 5_000)) {
 		rng := rand.New(rand.NewPCG(seed, 35))
 		o := generate.Options{Ops: 20 + rng.IntN(200), Clients: 1 + rng.IntN(8), Keys: 1 + rng.IntN(4), Nodes: 3, Past: rng.Float64(),
 			Unknown: []float64{0, 0.1}[rng.IntN(2)], Plain: rng.IntN(4) == 0, Mix: generate.Everything()}
@@ -92,7 +92,7 @@ func TestNoFalseAlarmOfCompactions(t *testing.T) {
 // that compared with one.
 func TestMutationsAreCaughtWithoutRevisions(t *testing.T) {
 	tier.Slow(t, "it searches for an order in every mutation")
-	want, examples, long := tier.Rounds(4, 100), 0, 0
+	want, examples, long := tier.Rounds(t, 4, 100), 0, 0
 	for _, m := range generate.Mutations() {
 		if !slices.Contains(m.Caught, "linearizable") {
 			continue

@@ -15,7 +15,7 @@ import (
 
 // Forgetting raises no false alarm, and leaves nothing undecided.
 func TestValidHistoriesInPieces(t *testing.T) {
-	for seed := range uint64(tier.Rounds(150, 5000)) {
+	for seed := range uint64(tier.Rounds(t, 150, 5000)) {
 		rng := rand.New(rand.NewPCG(seed, 31))
 		if sameInPieces(t, generate.History(rng, anyOptions(rng)), nil, generous, 1+rng.IntN(12)); t.Failed() {
 			t.Fatalf("seed %d", seed)
@@ -27,7 +27,7 @@ func TestValidHistoriesInPieces(t *testing.T) {
 func TestMutationsInPieces(t *testing.T) {
 	tier.Slow(t, "it judges every mutation in many pieces")
 	for i, m := range generate.Mutations() {
-		for seed := range uint64(tier.Rounds(2, 50)) {
+		for seed := range uint64(tier.Rounds(t, 2, 50)) {
 			rng := rand.New(rand.NewPCG(seed, uint64(i)))
 			h := generate.History(rng, m.Base)
 			if !m.Apply(h, rng) {

@@ -96,7 +96,7 @@ func TestQuietRangesDontJoinKeys(t *testing.T) {
 func TestSeparatedRangesAgreeWithJoinedOnes(t *testing.T) {
 	const joining = "p99 n1 [0ms 0ms] txn then {get x; get y} -> ok {ok; ok}\n"
 	counts := map[verdict.Verdict]int{}
-	for seed := range uint64(tier.Rounds(3000, 200_000)) {
+	for seed := range uint64(tier.Rounds(t, 3000, 200_000)) {
 		text := randomRanges(rand.New(rand.NewPCG(seed, 7)))
 		want := verdictsByValues(t, joining+text)[0].Verdict
 		counts[want]++

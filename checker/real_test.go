@@ -54,7 +54,7 @@ func distort(rng *rand.Rand, h *history.History) {
 // alone, and one about a compacted revision.
 func TestViolationsAreReal(t *testing.T) {
 	verdicts := map[string]int{}
-	for seed := range uint64(tier.Rounds(3_000, 150_000)) {
+	for seed := range uint64(tier.Rounds(t, 3_000, 150_000)) {
 		rng := rand.New(rand.NewPCG(seed, 41))
 		o := generate.Options{Ops: 2 + rng.IntN(8), Clients: 1 + rng.IntN(5), Keys: 1 + rng.IntN(3), Nodes: 1 + rng.IntN(3), Plain: rng.IntN(4) == 0,
 			Unknown: []float64{0, 0.1, 0.3}[rng.IntN(3)], Fail: []float64{0, 0.1}[rng.IntN(2)], Values: rng.IntN(4), Leases: rng.IntN(2), Past: 0.2,

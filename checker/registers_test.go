@@ -46,7 +46,7 @@ func hasDetail(r Result, text string) bool {
 
 // A stream without revisions gets Porcupine's verdict, and a counterexample that is about as short as that of the search.
 func TestRegistersInPiecesAgreeWithPorcupine(t *testing.T) {
-	rounds, violations, searched := tier.Rounds(600, 30_000), 0, 0
+	rounds, violations, searched := tier.Rounds(t, 600, 30_000), 0, 0
 	for seed := range uint64(rounds) {
 		rng := rand.New(rand.NewPCG(seed, 41))
 		h := plainHistory(rng, generate.Options{Ops: 20 + rng.IntN(60), Clients: 1 + rng.IntN(5), Keys: 1 + rng.IntN(2),
@@ -302,7 +302,7 @@ func TestOnlineStopsAtAnotherClientsWrite(t *testing.T) {
 // What is reported during a run is a violation afterwards, and nearly every violation is reported.
 func TestOnlineAgreesWithoutRevisions(t *testing.T) {
 	violations, reported := 0, 0
-	for seed := range uint64(tier.Rounds(500, 20_000)) {
+	for seed := range uint64(tier.Rounds(t, 500, 20_000)) {
 		rng := rand.New(rand.NewPCG(seed, 42))
 		h := plainHistory(rng, generate.Options{Ops: 200, Clients: 1 + rng.IntN(6), Keys: 2, Unknown: 0.05 * float64(rng.IntN(2)), Fail: 0.05})
 		for range rng.IntN(6) {

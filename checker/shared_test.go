@@ -22,7 +22,7 @@ func TestSharingChangesNoVerdict(t *testing.T) {
 
 func sharingChangesNoVerdict(t *testing.T) {
 	mutations := generate.Mutations()
-	for seed := range uint64(tier.Rounds(300, 3000)) {
+	for seed := range uint64(tier.Rounds(t, 300, 3000)) {
 		rng := rand.New(rand.NewPCG(seed, 14))
 		var h *history.History
 		if m := mutations[int(seed)%len(mutations)]; seed%4 > 0 {

@@ -33,7 +33,7 @@ func anyOptions(rng *rand.Rand) generate.Options {
 // Nothing fires on what is right: no checker fails, and none finds a bug in itself.
 func TestNoFalseAlarm(t *testing.T) {
 	verdicts := map[string]int{}
-	for seed := range uint64(tier.Rounds(300, 10_000)) {
+	for seed := range uint64(tier.Rounds(t, 300, 10_000)) {
 		rng := rand.New(rand.NewPCG(seed, 6))
 		h := generate.History(rng, anyOptions(rng))
 		for _, res := range Judge(context.Background(), h, nil, Limits{Porcupine: verdict.PorcupineAlso}) {

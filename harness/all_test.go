@@ -26,7 +26,7 @@ func TestEveryWorkloadPasses(t *testing.T) {
 		if unsafe[w.Name] {
 			continue
 		}
-		for seed := range seeds(2) {
+		for seed := range seeds(t, 2) {
 			t.Run(fmt.Sprintf("%s, seed %d", w.Name, seed), func(t *testing.T) {
 				t.Parallel()
 				s := small(w.Name, seed)

@@ -89,7 +89,7 @@ func together(t *testing.T, s *scenarios.Scenario, bug string, number int, dies 
 func TestGenerators(t *testing.T) {
 	tier.Slow(t, "it carries out many runs")
 	for _, workload := range []string{"register", "kv", "append", "wr"} {
-		for seed := range seeds(3) {
+		for seed := range seeds(t, 3) {
 			t.Run(fmt.Sprintf("%s, seed %d", workload, seed), func(t *testing.T) {
 				t.Parallel()
 				s := small(workload, seed)
@@ -174,7 +174,7 @@ func TestGeneratorsFindBugs(t *testing.T) {
 // When a generator dies, the others go on. What it did last is missing, so nothing that its keys show is a violation.
 func TestLostGenerator(t *testing.T) {
 	tier.Slow(t, "it carries out several runs")
-	for seed := range seeds(8) {
+	for seed := range seeds(t, 8) {
 		h := together(t, small("register", seed), "", 4, 9*time.Second)
 		if !slices.Equal(h.Meta.LostGenerators, []int64{2}) || !strings.Contains(h.Meta.Incomplete, "signal: killed") {
 			t.Errorf("lost: %v, %q", h.Meta.LostGenerators, h.Meta.Incomplete)
@@ -197,7 +197,7 @@ func TestGeneratorsWithOtherClocks(t *testing.T) {
 	t.Run("right store", func(t *testing.T) {
 		misled := 0
 		for _, workload := range []string{"register", "kv", "append", "wr"} {
-			for seed := range seeds(3) {
+			for seed := range seeds(t, 3) {
 				h := together(t, small(workload, seed), "", 3, 0)
 				askew(h, 10*time.Millisecond)
 				for name, r := range judgeAll(h) {

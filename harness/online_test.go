@@ -47,10 +47,10 @@ func recordedOn(t *testing.T, s *scenarios.Scenario, driver cluster.Driver) (*Re
 // says how far it is.
 func TestOnlineCertifies(t *testing.T) {
 	for _, w := range inMemoryWorkloads() {
-		if w.Name != "register" && !tier.SlowRuns() {
+		if w.Name != "register" && !tier.SlowRuns(t) {
 			continue
 		}
-		for seed := range seeds(1) {
+		for seed := range seeds(t, 1) {
 			s := small(w.Name, seed)
 			s.Load.Duration = 9 * time.Second
 			r, said := recorded(t, s)

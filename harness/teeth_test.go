@@ -64,7 +64,7 @@ func judgeAll(h *history.History) map[string]checker.Result {
 
 // On a right store no seed and no workload ever fails, every fault takes effect, and something is proved.
 func TestRightStorePasses(t *testing.T) {
-	for seed := range seeds(12) {
+	for seed := range seeds(t, 12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			h := rehearse(t, small("register", seed), "")
 			for name, r := range judgeAll(h) {
@@ -83,7 +83,7 @@ func TestRightStorePasses(t *testing.T) {
 func TestPlantedBugsFail(t *testing.T) {
 	tier.Slow(t, "it carries out a run for each of six bugs")
 	for _, bug := range []string{"stale-read", "lost-write", "dirty-read", "lost-update", "resurrected", "reordered"} {
-		for seed := range seeds(3) {
+		for seed := range seeds(t, 3) {
 			t.Run(fmt.Sprintf("%s, seed %d", bug, seed), func(t *testing.T) {
 				r := judgeAll(rehearse(t, small("register", seed), bug))["linearizable"]
 				if r.Verdict != checker.Fail || len(r.Counterexample) == 0 {
@@ -115,7 +115,7 @@ func TestWhoEndedALeaseEarly(t *testing.T) {
 // Serializable reads judged as linearizable are a violation; the same load with linearizable reads is none. The two
 // differ in what the members were asked for alone.
 func TestNegativeControl(t *testing.T) {
-	for seed := range seeds(3) {
+	for seed := range seeds(t, 3) {
 		s := small("register", seed)
 		s.Load.Consistency, s.Load.Judge = "s", "linearizable"
 		s.Load.Mix = map[string]int{"read": 50, "write": 50}

@@ -19,7 +19,7 @@ func newRandom(seed uint64) random { return random{rand.New(rand.NewPCG(seed, 1)
 
 func TestTextCarriesEverything(t *testing.T) {
 	r := newRandom(1)
-	for range tier.Rounds(20_000, 400_000) {
+	for range tier.Rounds(t, 20_000, 400_000) {
 		op := r.op()
 		back, err := ParseOp(op.String())
 		if err != nil || !reflect.DeepEqual(op, back) {
@@ -37,7 +37,7 @@ func TestTextCarriesEverything(t *testing.T) {
 
 func TestJSONCarriesEverything(t *testing.T) {
 	r := newRandom(2)
-	for i := range tier.Rounds(5000, 100_000) {
+	for i := range tier.Rounds(t, 5000, 100_000) {
 		op := r.op()
 		op.ID = i
 		line := AppendRecord(nil, Record{Return: &op})

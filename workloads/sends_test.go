@@ -14,7 +14,7 @@ import (
 // never sends.
 func TestSends(t *testing.T) {
 	requests := 200 // of each worker
-	if !tier.SlowRuns() {
+	if !tier.SlowRuns(t) {
 		requests = 15
 	}
 	draw := func(*rand.Rand, string) string { return "Maintenance.Status" }
@@ -38,7 +38,7 @@ func TestSends(t *testing.T) {
 		}
 		for _, kind := range said {
 			// Rare requests need the slow tier's numbers. mixed sends what its parts send, some of it too rarely even for those.
-			if !seen[kind] && tier.SlowRuns() && w.Name != "mixed" {
+			if !seen[kind] && tier.SlowRuns(t) && w.Name != "mixed" {
 				t.Errorf("%s says that it sends %s, and never does", w.Name, kind)
 			}
 		}

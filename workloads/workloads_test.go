@@ -64,7 +64,7 @@ func every(req history.Request, visit func(history.Request)) {
 // requests, and most of them succeed.
 func TestPromises(t *testing.T) {
 	requests := 150 // of each worker
-	if !tier.SlowRuns() {
+	if !tier.SlowRuns(t) {
 		requests = 40
 	}
 	for _, w := range workloads.All {

@@ -19,7 +19,7 @@ import (
 func TestTwin(t *testing.T) {
 	t.Parallel()
 	tier.Slow(t, "it sends the same random requests to etcd and to its model")
-	for seed := range uint64(tier.Rounds(3, 100)) {
+	for seed := range uint64(tier.Rounds(t, 3, 100)) {
 		playTwins(t, seed)
 	}
 }

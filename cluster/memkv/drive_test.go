@@ -163,7 +163,7 @@ func (d driven) judge() (wrong []string) {
 
 // Without a bug, the store stays correct under all faults.
 func TestRight(t *testing.T) {
-	for seed := range uint64(tier.Rounds(3, 300)) {
+	for seed := range uint64(tier.Rounds(t, 3, 300)) {
 		d := drive(t, Options{Seed: seed}, 300, havoc(t, seed))
 		for _, line := range d.judge() {
 			t.Errorf("seed %d: %s", seed, line)

@@ -39,6 +39,14 @@ func goCaches(ts *testscript.TestScript, neg bool, args []string) {
 // storyTest is the key under which a story has its *testing.T.
 type storyTest struct{}
 
+// slow puts a story into the slow tier, for a reason: slow 'it builds a store'.
+func slow(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: slow REASON")
+	}
+	tier.Slow(ts.Value(storyTest{}).(*testing.T), args[0])
+}
+
 // sshHost starts an SSH server on loopback, and writes a file of hosts for it: sshhost hosts.yaml. $HOST_FOLDER is its directory.
 func sshHost(ts *testscript.TestScript, _ bool, args []string) {
 	h := hoststest.Serve(ts.Value(storyTest{}).(*testing.T))
@@ -47,7 +55,7 @@ func sshHost(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Setenv("HOST_FOLDER", h.Folder)
 }
 
-// condition adds conditions to those of stories. [slow]: the slow tier runs. [sources]: the source code of etcd 3.4.3 can be downloaded.
+// condition adds conditions to those of stories. [sources]: the source code of etcd 3.4.3 can be downloaded.
 // [networks]: members can have networks of their own. [fuse]: they can have disks of their own.
 // [native-linux]: this is Linux, and not the portable build. [tracing]: simulations can trace programs.
 func condition(name string) (bool, error) {
@@ -59,9 +67,6 @@ func condition(name string) (bool, error) {
 	}
 	if name == "tracing" {
 		return probes.Tracing() == nil, nil
-	}
-	if name == "slow" {
-		return tier.SlowRuns(), nil
 	}
 	if name == "fuse" {
 		return probes.Disks() == nil, nil

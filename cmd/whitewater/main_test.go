@@ -70,7 +70,7 @@ func TestStories(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "awaits": awaits, "guards": guards, "nowhere": nowhere,
 			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches, "clock": setClock, "sshhost": sshHost,
-			"passed": passed, "figure": figure},
+			"passed": passed, "figure": figure, "slow": slow},
 	})
 }
 
@@ -90,7 +90,7 @@ func TestEveryCommandHasAFastStory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !bytes.Contains(text, []byte("\n[!slow] skip")) {
+		if !bytes.Contains(text, []byte("\nslow ")) {
 			fast = append(fast, text...)
 		}
 	}

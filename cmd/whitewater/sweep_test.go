@@ -92,7 +92,7 @@ func TestSweepOfBadScenarios(t *testing.T) {
 		"target: { name: memkv }\nclaims: [read.p99 < soon]":                                       "soon",
 		"target: { name: memkv }\nload: { duration: 5s }\nfaults: { random: kill, interval: 10s }": "too short for a fault",
 	} {
-		if !tier.SlowRuns() && !strings.Contains(text, "\nload") { // the fast tier only has the mistakes in the load
+		if !tier.SlowRuns(t) && !strings.Contains(text, "\nload") { // the fast tier only has the mistakes in the load
 			continue
 		}
 		w := newPairing(t, sweptStores[2], "")

@@ -188,7 +188,7 @@ func judgeBothWays(t *testing.T, h *history.History) []verdict.Result {
 }
 
 func TestSequentialStorePasses(t *testing.T) {
-	for seed := range uint64(tier.Rounds(100, 2000)) {
+	for seed := range uint64(tier.Rounds(t, 100, 2000)) {
 		results := judgeBothWays(t, laggingHistory(seed, ""))
 		if results[0].Verdict != verdict.Pass || results[0].Why != results[1].Why {
 			t.Fatalf("seed %d: as a stream: %s %s\nin memory: %s", seed, results[0].Why, results[0].Bug, results[1].Why)

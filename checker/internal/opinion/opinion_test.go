@@ -44,7 +44,7 @@ func plantRead(h *history.History, rng *rand.Rand, back int) {
 // The cuts, and the orders that the model leaves out, never change a verdict. Our own search knows nothing of either.
 func TestAgreesWithTheSearch(t *testing.T) {
 	seen := map[verdict.Verdict]int{}
-	rounds := tier.Rounds(400, 50_000)
+	rounds := tier.Rounds(t, 400, 50_000)
 	for seed := range uint64(rounds) {
 		rng := rand.New(rand.NewPCG(seed, 66))
 		h := generate.History(rng, generate.Options{

@@ -98,7 +98,7 @@ var shapes = map[string]shape{
 func TestAgreesWithPorcupine(t *testing.T) {
 	for name, s := range shapes {
 		t.Run(name, func(t *testing.T) {
-			rounds, invalid, undecided := tier.Rounds(4000, 200_000), 0, 0
+			rounds, invalid, undecided := tier.Rounds(t, 4000, 200_000), 0, 0
 			for seed := range uint64(rounds) {
 				rng := rand.New(rand.NewPCG(seed, 1))
 				s.ops, s.clients, s.keys, s.latency = 3+rng.IntN(22), 1+rng.IntN(6), 1, 1+rng.IntN(12)
@@ -145,7 +145,7 @@ func TestBusyKeysPassInBoundedMemory(t *testing.T) {
 			s.clients = 8
 		}
 		for _, unknown := range []float64{0, 0.002} {
-			s.ops, s.keys, s.latency, s.unknown = tier.Rounds(60_000, 2_000_000), 1, 1000, unknown
+			s.ops, s.keys, s.latency, s.unknown = tier.Rounds(t, 60_000, 2_000_000), 1, 1000, unknown
 			ops, most := s.generate(rand.New(rand.NewPCG(1, 2))), 0
 			c := follow(ops, rulesOf(ops), 1024, func(c *Checker) { most = max(most, retained(c)) })
 			if limit := 10*s.clients + int(3*unknown*float64(s.ops)); !c.Passed("k0") || most > limit {
@@ -158,9 +158,9 @@ func TestBusyKeysPassInBoundedMemory(t *testing.T) {
 // Failed compare-and-swaps that only writes of unknown outcome explain leave choices that nothing decides.
 func TestManyUnknownOutcomes(t *testing.T) {
 	for _, clients := range []int{1, 3, 5} {
-		for seed := range uint64(tier.Rounds(1, 3)) {
+		for seed := range uint64(tier.Rounds(t, 1, 3)) {
 			s := shapes["compare-and-swaps"]
-			s.ops, s.clients, s.keys, s.latency, s.unknown = tier.Rounds(30_000, 200_000), clients, 1, 1000, 0.05
+			s.ops, s.clients, s.keys, s.latency, s.unknown = tier.Rounds(t, 30_000, 200_000), clients, 1, 1000, 0.05
 			if c := check(s.generate(rand.New(rand.NewPCG(seed, 2))), 4096); !c.Passed("k0") {
 				t.Errorf("%d clients, seed %d: it ended after %d steps; too hard = %v", clients, seed, c.Steps(), c.TooHard())
 			}
@@ -212,7 +212,7 @@ func TestRetryForgetsOldUnknownWrites(t *testing.T) {
 
 // What a second pass forgets never makes it pass an invalid history, or be certain about a valid one.
 func TestRetryAgreesWithPorcupine(t *testing.T) {
-	for seed := range uint64(tier.Rounds(1000, 20_000)) {
+	for seed := range uint64(tier.Rounds(t, 1000, 20_000)) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		s := shape{ops: 16 + rng.IntN(8), clients: 1 + rng.IntN(4), keys: 1, latency: 5, kinds: withSwaps, values: 5, unknown: 0.6, wrong: 0.15}
 		ops := s.generate(rng)
@@ -226,7 +226,7 @@ func TestRetryAgreesWithPorcupine(t *testing.T) {
 }
 
 func TestThousandWritersOfOneKey(t *testing.T) {
-	s := shape{ops: tier.Rounds(100_000, 1_000_000), clients: 1000, keys: 1, latency: 100_000, kinds: readsAndWrites}
+	s := shape{ops: tier.Rounds(t, 100_000, 1_000_000), clients: 1000, keys: 1, latency: 100_000, kinds: readsAndWrites}
 	if !check(s.generate(rand.New(rand.NewPCG(1, 3))), 4096).Passed("k0") {
 		t.Error("it didn't pass")
 	}

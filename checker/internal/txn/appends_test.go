@@ -47,7 +47,7 @@ func TestAppendsSound(t *testing.T) {
 
 // On small histories of appends the check is right both ways, but for the little that cannot be told from lists.
 func TestAppendsTwin(t *testing.T) {
-	rounds := uint64(tier.Rounds(1500, 150_000))
+	rounds := uint64(tier.Rounds(t, 1500, 150_000))
 	invalid, missed := 0, 0
 	for seed := range rounds {
 		rng := rand.New(rand.NewPCG(seed, 11))

@@ -126,7 +126,7 @@ func withoutOrder(h *history.History) bool {
 // On small histories, there is an anomaly exactly if no order exists. The graph doesn't show all that three versions of a register say
 // together, but a search does.
 func TestTwin(t *testing.T) {
-	rounds := uint64(tier.Rounds(1500, 150_000))
+	rounds := uint64(tier.Rounds(t, 1500, 150_000))
 	for _, lists := range []bool{true, false} {
 		invalid, left, missed := 0, 0, 0
 		for seed := range rounds {

@@ -22,7 +22,7 @@ func simulated(seed uint64, lists bool, txns, clients int) *history.History {
 
 // A valid history never shows an anomaly, whatever the seed, the load's kind and the number of clients.
 func TestSound(t *testing.T) {
-	for seed := range uint64(tier.Rounds(150, 5000)) {
+	for seed := range uint64(tier.Rounds(t, 150, 5000)) {
 		for _, lists := range []bool{true, false} {
 			h := simulated(seed, lists, 300, 1+int(seed%20))
 			if r := reportOn(h); len(r.Counts) > 0 || len(r.Limits) > 0 {
@@ -153,7 +153,7 @@ func TestMutations(t *testing.T) {
 	for _, m := range mutations {
 		for _, lists := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s lists=%v", m.name, lists), func(t *testing.T) {
-				done, rounds := 0, tier.Rounds(60, 2000)
+				done, rounds := 0, tier.Rounds(t, 60, 2000)
 				for seed := range uint64(rounds) {
 					h := simulated(seed, lists, 200, 4)
 					if !m.do(h, rand.New(rand.NewPCG(seed, 8))) {

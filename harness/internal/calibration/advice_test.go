@@ -16,7 +16,7 @@ func TestAdvice(t *testing.T) {
 	tier.Slow(t, "it carries out many runs")
 	const longest = 5 * time.Minute
 	var advised, followed, decided, excessive int
-	for number := range tier.Rounds(30, 300) {
+	for number := range tier.Rounds(t, 30, 300) {
 		rng := rand.New(rand.NewPCG(uint64(number), 3))
 		m := model{seed: uint64(number + 1), members: 3, median: seconds(between(rng, .002, .05)), spread: oneOf(rng, .5, 1)}
 		length := oneOf(rng, 6*time.Second, 8*time.Second, 12*time.Second, 20*time.Second)

@@ -25,7 +25,7 @@ var quantiles = []struct {
 
 // Every figure is true, or the result says that Whitewater was the bottleneck. No claim that is 10 % off its limit is judged wrongly.
 func TestFiguresAndClaims(t *testing.T) {
-	cases := tier.Rounds(120, 1000)
+	cases := tier.Rounds(t, 120, 1000)
 	var fixed, marked, stated, decided int
 	for number := range cases {
 		m, load := draw(uint64(number + 1))
@@ -177,7 +177,7 @@ func wrongBlame(sum *reports.Summary, m model, want truth) []string {
 func TestIntervals(t *testing.T) {
 	tier.Slow(t, "it carries out many runs")
 	var intervals, covering float64
-	for number := range tier.Rounds(40, 300) {
+	for number := range tier.Rounds(t, 40, 300) {
 		rng := rand.New(rand.NewPCG(uint64(number), 1))
 		m := model{seed: uint64(number + 1), members: 3, median: seconds(between(rng, .002, .2)), spread: .5, capacity: oneOf(rng, 0, 150.)}
 		s := m.scenario(t, fmt.Sprintf("rate: 100/s, duration: %ds, timeout: 1h", oneOf(rng, 10, 20, 30)))

@@ -99,7 +99,7 @@ func TestComparisonsDecide(t *testing.T) {
 	}
 	// A baseline from a saturated machine also has that machine's drift in it, which leaves more comparisons undecided.
 	scores, drifting, notWrong := scoreboard{}, scoreboard{}, scoreboard{}
-	for number := range tier.Rounds(20, 200) {
+	for number := range tier.Rounds(t, 20, 200) {
 		rng := rand.New(rand.NewPCG(uint64(number), 6))
 		for _, setup := range []struct {
 			name    string

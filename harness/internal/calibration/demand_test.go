@@ -26,7 +26,7 @@ func TestEveryFigure(t *testing.T) {
 	for _, load := range []string{openLoad, closedLoad, lightLoad, mixedLoad, withheldLoad, importedLoad} {
 		t.Run(load, func(t *testing.T) {
 			var own score
-			for number := range tier.Rounds(30, 300) {
+			for number := range tier.Rounds(t, 30, 300) {
 				own.add(t, drawWorld(uint64(number+1), load))
 			}
 			t.Log(own)

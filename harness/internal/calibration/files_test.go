@@ -268,7 +268,7 @@ func TestHistogramLogProcessor(t *testing.T) {
 	java := tier.NeedsProgram(t, "java")
 	_, err := os.Stat(jar)
 	tier.Needs(t, "Debian's libhdrhistogram-java", err)
-	for seed := range uint64(tier.Rounds(2, 20)) {
+	for seed := range uint64(tier.Rounds(t, 2, 20)) {
 		sum, served := drawOutages(seed + 1).run(t)
 		a, log := &audit{T: t, sum: sum, served: served}, filepath.Join(t.TempDir(), "latency.hlog")
 		if err := os.WriteFile(log, []byte(file(t, sum, "hlog")), 0o644); err != nil {

@@ -18,7 +18,7 @@ import (
 func TestFindMax(t *testing.T) {
 	tier.Slow(t, "it carries out many runs")
 	worst := 0.0
-	for number := range tier.Rounds(8, 50) {
+	for number := range tier.Rounds(t, 8, 50) {
 		rng := rand.New(rand.NewPCG(uint64(number), 2))
 		m := model{
 			seed: uint64(number + 1), members: oneOf(rng, 1, 3), capacity: between(rng, 100, 400),

@@ -201,7 +201,7 @@ var experiments = map[string]func(*driftingStore) (load, faults string, gates []
 
 func TestClaimsDecide(t *testing.T) {
 	scores := scoreboard{}
-	for number := range tier.Rounds(20, 200) {
+	for number := range tier.Rounds(t, 20, 200) {
 		for name, prepare := range experiments {
 			for _, machines := range [][]machine{{idle}, {busy, saturated}} {
 				store := drawStore(number, machines[0])
@@ -249,7 +249,7 @@ func (scores scoreboard) judge(t *testing.T, experiment string, s *scenarios.Sce
 func TestSlowMachinesCauseNoFailures(t *testing.T) {
 	crawling := saturated
 	crawling.slowdown = 20
-	for number := range tier.Rounds(20, 200) {
+	for number := range tier.Rounds(t, 20, 200) {
 		for _, on := range []machine{busy, crawling} {
 			store := drawStore(number, on)
 			s := gateScenario(t, number, "workload: puts, rate: 60/s", "")
@@ -269,7 +269,7 @@ func TestSlowMachinesCauseNoFailures(t *testing.T) {
 
 // Each stage has offered its own rate, and not the load's average.
 func TestPlannedRatesOfStages(t *testing.T) {
-	for number := range tier.Rounds(20, 200) {
+	for number := range tier.Rounds(t, 20, 200) {
 		m := model{seed: uint64(number + 1), members: 1, median: time.Millisecond}
 		s := m.scenario(t, "rate: 20/s, warmup: 0s, duration: 23s, stages: [{for: 11s, rate: 20/s}, {for: 1s, rate: 30/s}, {for: 11s, rate: 30/s}]")
 		s.Claims = []scenarios.Claim{{Expr: "sustained{0s..11s} >= 24/s"}, {Expr: "sustained{12s..23s} >= 30/s"}}

@@ -123,7 +123,7 @@ func (e *electorate) status(member int) history.Status {
 
 // Everything that counts or names leaders agrees with the model, whatever its statuses leave out.
 func TestLeaders(t *testing.T) {
-	for seed := range uint64(tier.Rounds(200, 4000)) {
+	for seed := range uint64(tier.Rounds(t, 200, 4000)) {
 		e := &electorate{rng: rand.New(rand.NewPCG(seed, 3)), terms: seed&1 == 0, names: seed&2 == 0}
 		e.run()
 		t.Run(fmt.Sprintf("seed=%d,terms=%t,names=%t", seed, e.terms, e.names), func(t *testing.T) {

@@ -100,7 +100,7 @@ func ladderClaims(measured summary.Figures) (exprs []string) {
 func TestClaimsAreMonotonic(t *testing.T) {
 	tier.Slow(t, "it judges thousands of claims")
 	busy := recordedBusyMachine(t)
-	eachLadder(t, tier.Rounds(1, 40), func(t *testing.T, steps []*history.History) {
+	eachLadder(t, tier.Rounds(t, 1, 40), func(t *testing.T, steps []*history.History) {
 		stated := parseClaims(t, ladderClaims(summary.FiguresOf(summaryFor(t, steps[0], nil))))
 		var idle, delayed, exhausted []*summary.Summary
 		for _, h := range steps {

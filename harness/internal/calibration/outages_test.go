@@ -24,7 +24,7 @@ import (
 // Every figure about faults is true or marked, in the result and in every file. No claim on recovery that is 10 % off its limit is
 // judged wrongly.
 func TestOutages(t *testing.T) {
-	cases := tier.Rounds(80, 1000)
+	cases := tier.Rounds(t, 80, 1000)
 	var marked, stated, decided, failed int
 	for number := range cases {
 		c := drawOutages(uint64(number + 1))
@@ -62,7 +62,7 @@ func TestOutages(t *testing.T) {
 
 // A thin load has long gaps between its answers. They don't count against the store, even while requests hang at a member that is down.
 func TestThinLoadsHaveNoFalseOutages(t *testing.T) {
-	for number := range tier.Rounds(40, 300) {
+	for number := range tier.Rounds(t, 40, 300) {
 		rng := rand.New(rand.NewPCG(uint64(number), 4))
 		down := span{3 * time.Second, 23 * time.Second}
 		healthy := outageCase{latency: 10 * time.Millisecond, manner: oneOf(rng, holds, refuses, loses)}

@@ -24,7 +24,7 @@ var testVariables = []string{
 }
 
 // storyConditions are the conditions whose absence may end a story early, apart from missing programs.
-var storyConditions = []string{"slow", "native-linux", "unix", "amd64", "fuse", "tracing", "sources"}
+var storyConditions = []string{"native-linux", "unix", "amd64", "fuse", "tracing", "sources"}
 
 // unreachable returns the places at which a test of the module could escape both tiers of package tier on the machine of continuous
 // integration, in their order.

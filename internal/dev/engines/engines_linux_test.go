@@ -52,7 +52,7 @@ func TestDurableSettingsPass(t *testing.T) {
 			}
 		})
 		for _, mode := range modes {
-			storms := tier.Rounds(mode.storms, mode.soakStorms)
+			storms := tier.Rounds(t, mode.storms, mode.soakStorms)
 			if s.isRuntime { // it takes much longer to start
 				storms /= 5
 			}

@@ -16,13 +16,25 @@ import (
 // slowVariable is the environment variable that turns on the slow tier.
 const slowVariable = "WHITEWATER_SLOW"
 
-// SlowRuns reports whether the slow tier is turned on.
-func SlowRuns() bool { return os.Getenv(slowVariable) != "" }
+func slowIsOn() bool { return os.Getenv(slowVariable) != "" }
+
+// Abridged is the attribute of a test that has left a part of its work to the slow tier. CI repeats those tests there, and no others that
+// have passed.
+const Abridged = "abridged"
+
+// SlowRuns reports whether the slow tier is turned on. If it isn't, the calling test is marked as Abridged.
+func SlowRuns(t testing.TB) bool {
+	if slowIsOn() {
+		return true
+	}
+	t.Attr(Abridged, "true")
+	return false
+}
 
 // Slow puts the calling test into the slow tier. The reason says what takes the time, such as "it builds a simulation".
 func Slow(t testing.TB, reason string) {
 	t.Helper()
-	if !SlowRuns() {
+	if !slowIsOn() {
 		t.Skipf("slow, because %s; %s=1 runs it", reason, slowVariable)
 	}
 }
@@ -57,14 +69,15 @@ func Updating() bool { return os.Getenv("WHITEWATER_UPDATE") != "" }
 func Soaking() bool { return os.Getenv("WHITEWATER_SOAK") != "" }
 
 // Rounds returns how many random inputs a test should try: n in the slow tier, a tenth of that in the fast one, and soak when soaking.
-func Rounds(n, soak int) int {
+func Rounds(t testing.TB, n, soak int) int {
+	tenth := (n + 9) / 10
 	switch {
 	case Soaking():
 		return soak
-	case SlowRuns():
+	case tenth == n || SlowRuns(t):
 		return n
 	}
-	return (n + 9) / 10
+	return tenth
 }
 
 // MostlyWaiting lets twice as many parallel tests run at once as go test would, unless its flag -parallel is given. TestMain calls it

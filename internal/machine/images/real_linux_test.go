@@ -33,7 +33,7 @@ func eachRealDisk(t *testing.T, test func(*testing.T, *realDisk)) {
 // shown each kind of loss. docs/maintainers/INTERNALS.md says why the model has those that a loop device never shows.
 func TestRealPowerCuts(t *testing.T) {
 	eachRealDisk(t, func(t *testing.T, real *realDisk) {
-		cuts := tier.Rounds(150, 2000)
+		cuts := tier.Rounds(t, 150, 2000)
 		inReal, inModel := map[string]int{}, map[string]int{}
 		for seed := range uint64(cuts) {
 			rng := rand.New(rand.NewPCG(seed, 2))

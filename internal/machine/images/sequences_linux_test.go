@@ -197,7 +197,7 @@ func emptyDisk(t *testing.T, system string) *Disk {
 // A running member's disk undoes what a power cut loses, and an image repeats what it keeps. With the same seed, both end up with the same files.
 func TestUndoingAgreesWithRepeating(t *testing.T) {
 	for _, system := range []string{"ext4", "xfs", "posix"} { // without one, the two differ in the renames that lost-rename can undo
-		for seed := range uint64(tier.Rounds(200, 5000)) {
+		for seed := range uint64(tier.Rounds(t, 200, 5000)) {
 			synctest.Test(t, func(t *testing.T) {
 				began, image, rng := time.Now(), emptyDisk(t, system), rand.New(rand.NewPCG(seed, 1))
 				var ops []writelog.Op

@@ -78,7 +78,7 @@ func killedLeaders(rng *rand.Rand, from uint64, n int) []compare.Run {
 
 func TestNoisyFaultsRaiseFewAlarms(t *testing.T) {
 	tier.Slow(t, "it needs a thousand comparisons")
-	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(1000, 5000), map[int]int{}
+	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(t, 1000, 5000), map[int]int{}
 	for range rounds {
 		exits[compare.Compare(killedLeaders(rng, 1, compare.LeastRuns), killedLeaders(rng, 1001, compare.LeastRuns), compare.UsualTolerance).Exit]++
 	}
@@ -92,7 +92,7 @@ func TestNoisyFaultsRaiseFewAlarms(t *testing.T) {
 func TestMoreRunsSettleNoisyFaults(t *testing.T) {
 	tier.Slow(t, "it needs hundreds of comparisons")
 	const pairsInBudget = 30
-	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(100, 1000), map[int]int{}
+	rng, rounds, exits := rand.New(rand.NewPCG(1, 0)), tier.Rounds(t, 100, 1000), map[int]int{}
 	for range rounds {
 		base, other := killedLeaders(rng, 1, pairsInBudget), killedLeaders(rng, 1001, pairsInBudget)
 		for pairs := compare.LeastRuns; ; pairs++ {

@@ -140,7 +140,7 @@ func TestHowOftenAGateIsWrong(t *testing.T) {
 		{"an old bug that is ten times as likely", 50, "filter", .1, .5, .75, 1, .2, 0},
 	} {
 		gates, searching, took, exits := 0.0, 0.0, 0.0, map[int]float64{}
-		for seed := range tier.Rounds(c.gates, 10*c.gates) {
+		for seed := range tier.Rounds(t, c.gates, 10*c.gates) {
 			w := newWorld(seed)
 			w.missing = c.missing
 			if c.kind != "" {

@@ -53,7 +53,7 @@ func TestThreadsThatDieTogether(t *testing.T) {
 		{java, javaWrites("java.lang.NullPointerException"), verdict.Fail},
 		{java, javaWrites(javaReset)[:1], verdict.Unknown},
 	} {
-		for seed := range uint64(tier.Rounds(300, 5000)) {
+		for seed := range uint64(tier.Rounds(t, 300, 5000)) {
 			rng, log := rand.New(rand.NewPCG(seed, 0)), ""
 			for threads := append(slices.Clone(c.others), c.last); len(threads) > 0; {
 				i := rng.IntN(len(threads))

@@ -140,7 +140,7 @@ func TestCrashVerdictsOfPythonCallbacks(t *testing.T) {
 	tier.NeedsProgram(t, "python3")
 	programs := buildPrograms(t, findPython)
 	places := []string{"timer"}
-	if tier.SlowRuns() {
+	if tier.SlowRuns(t) {
 		places = append(places, "timers", "protocol", "stream", "executor", "done", "thread", "process")
 	}
 	for _, place := range places {

@@ -11,7 +11,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/model/generate"
 )
 
-func rounds(n int) int { return tier.Rounds(n, 30*n) }
+func rounds(t *testing.T, n int) int { return tier.Rounds(t, n, 30*n) }
 
 // ordered is an outcome with its steps.
 type ordered struct {
@@ -51,7 +51,7 @@ func options(rng *rand.Rand) generate.Options {
 // A valid history has no findings. Where watches tell of every revision, it has a certificate, and that holds.
 func TestValidHistoriesAreCertified(t *testing.T) {
 	decided, open := 0, 0
-	for seed := range uint64(rounds(600)) {
+	for seed := range uint64(rounds(t, 600)) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		o := options(rng)
 		h := generate.History(rng, o)

@@ -78,7 +78,7 @@ func crowded(rng *rand.Rand) generate.Options {
 // the whole does, too.
 func TestStreamAgrees(t *testing.T) {
 	passed, failed, open, alone, past, notPast := 0, 0, 0, 0, 0, 0
-	histories := rounds(1_000)
+	histories := rounds(t, 1_000)
 	for seed := range uint64(histories) {
 		rng := rand.New(rand.NewPCG(seed, 16))
 		h := generate.History(rng, crowded(rng))

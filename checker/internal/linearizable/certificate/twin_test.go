@@ -114,7 +114,7 @@ func lie(rng *rand.Rand, h *history.History) {
 // order says the same.
 func TestAgreesWithEveryOrder(t *testing.T) {
 	certified, found, open := 0, 0, 0
-	for seed := range uint64(rounds(3_000)) {
+	for seed := range uint64(rounds(t, 3_000)) {
 		rng := rand.New(rand.NewPCG(seed, 10))
 		o := generate.Options{Ops: 2 + rng.IntN(5), Clients: 1 + rng.IntN(4), Keys: 1 + rng.IntN(2), Nodes: 1, Unknown: []float64{0, 0.3}[rng.IntN(2)]}
 		if rng.IntN(2) == 0 {

@@ -136,7 +136,7 @@ func insearch(h *history.History, done uint, kv history.KV, present bool) bool {
 
 // Histories with appends are in order exactly if the sequential store has an order for them.
 func TestAppendsTwin(t *testing.T) {
-	rounds := tier.Rounds(8_000, 400_000)
+	rounds := tier.Rounds(t, 8_000, 400_000)
 	ctx := context.Background()
 	for _, again := range []bool{false, true} {
 		counts := map[bool]int{}

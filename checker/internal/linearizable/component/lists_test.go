@@ -108,7 +108,7 @@ func distort(rng *rand.Rand, list string) string {
 }
 
 func TestIndeterminateAppendsAgainstBruteForce(t *testing.T) {
-	rounds, counts := tier.Rounds(5_000, 100_000), map[bool]int{}
+	rounds, counts := tier.Rounds(t, 5_000, 100_000), map[bool]int{}
 	for seed := range uint64(rounds) {
 		h := randomLists(rand.New(rand.NewPCG(seed, 11)))
 		want, got := lists{}.explains(h.Ops), true

@@ -137,7 +137,7 @@ func bruteForce(ops []history.Op, value string) bool {
 
 // Zones and the search agree with trying every order, with timeouts, late writes, and wrong answers at the end.
 func TestBruteForce(t *testing.T) {
-	rounds := tier.Rounds(6_000, 300_000)
+	rounds := tier.Rounds(t, 6_000, 300_000)
 	seen := map[string]int{}
 	for seed := range uint64(rounds) {
 		rng := rand.New(rand.NewPCG(seed, 31))
@@ -171,7 +171,7 @@ func TestBruteForce(t *testing.T) {
 
 // Longer histories have dead ends that differ only in the writes of unknown outcome that they have spent.
 func TestLongerAgreeWithPorcupine(t *testing.T) {
-	rounds := tier.Rounds(100, 10_000)
+	rounds := tier.Rounds(t, 100, 10_000)
 	ctx := context.Background()
 	seen := map[Verdict]int{}
 	for seed := range uint64(rounds) {

@@ -54,7 +54,7 @@ func allAgree(p *Part, want Verdict) error {
 func TestTwins(t *testing.T) {
 	ctx := context.Background()
 	verdicts := map[string]int{}
-	for seed := range uint64(tier.Rounds(8_000, 400_000)) {
+	for seed := range uint64(tier.Rounds(t, 8_000, 400_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 21)))
 		for _, p := range Split(h, certificate.RulesOf(h)) {
 			if p.Lost != "" {
@@ -73,7 +73,7 @@ func TestTwins(t *testing.T) {
 // What a correct store has answered is legal, however little its answers say. The twins can't show that, because both get the same
 // parts. Values are mostly distinct, so that appends are rewritten.
 func TestCorrectStoresAreLegal(t *testing.T) {
-	for seed := range uint64(tier.Rounds(100_000, 1_000_000)) {
+	for seed := range uint64(tier.Rounds(t, 100_000, 1_000_000)) {
 		rng := rand.New(rand.NewPCG(seed, 25))
 		g := &gamble{rng: rng, keys: 1 + rng.IntN(3), values: 30, showsPrev: rng.IntN(2) == 0, uncountedDeletes: rng.IntN(2) == 0}
 		h := g.history(2 + rng.IntN(6))
@@ -89,7 +89,7 @@ func TestCorrectStoresAreLegal(t *testing.T) {
 func TestShrinkKeepsLegal(t *testing.T) {
 	ctx := context.Background()
 	shrunk := 0
-	for seed := range uint64(tier.Rounds(2_000, 60_000)) {
+	for seed := range uint64(tier.Rounds(t, 2_000, 60_000)) {
 		h := tiny(rand.New(rand.NewPCG(seed, 22)))
 		for _, p := range Split(h, certificate.RulesOf(h)) {
 			if p.Lost != "" {
@@ -119,7 +119,7 @@ func TestShrinkKeepsLegal(t *testing.T) {
 // What is said of each key by itself, and by the few operations around an answer never makes a violation of what is in
 // order.
 func TestSingleKeysKeepLegal(t *testing.T) {
-	rounds := tier.Rounds(4_000, 200_000)
+	rounds := tier.Rounds(t, 4_000, 200_000)
 	ctx := context.Background()
 	illegal, proofs := 0, 0
 	for seed := range uint64(rounds) {

@@ -26,7 +26,7 @@ import (
 func TestDialects(t *testing.T) {
 	old := debug.SetGCPercent(800) // each run allocates its buffers, and hardly keeps anything
 	t.Cleanup(func() { debug.SetGCPercent(old) })
-	for seed := range uint64(tier.Rounds(100, 1000)) {
+	for seed := range uint64(tier.Rounds(t, 100, 1000)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			rng := rand.New(rand.NewPCG(seed, 0))

@@ -246,7 +246,7 @@ func TestAnAddedWorkloadIsDrawn(t *testing.T) {
 	alone.Workloads = alone.Workloads[len(alone.Workloads)-1:]
 	for _, sp := range []*Space{all, alone} {
 		drawn := 0
-		drafts(sp, tier.Rounds(10, 100), func(source string, s *draft) {
+		drafts(sp, tier.Rounds(t, 10, 100), func(source string, s *draft) {
 			if !slices.Contains(s.Load.Workloads, added.Name) {
 				return
 			}
