@@ -35,7 +35,7 @@ var bans = []ban{
 		pkg: "math/rand/v2", but: []string{"Rand", "New", "NewPCG", "NewChaCha8", "NewZipf", "Source", "PCG", "Zipf"}, in: "all",
 		why: "the global generator has no seed: pass a *rand.Rand",
 	},
-	{pkg: "os", names: []string{"Exit"}, in: "source", not: []string{"cmd", "examples", "cluster/etcd/member", "cluster/clients/program", "internal/dev/mapserver", "internal/machine/role"}, why: "only a command ends the process: return an error"},
+	{pkg: "os", names: []string{"Exit"}, in: "source", not: []string{"cmd", "examples", "cluster/etcd/member", "cluster/clients/program", "internal/dev/mapserver", "internal/dev/testpasses", "internal/machine/role"}, why: "only a command ends the process: return an error"},
 	{pkg: "fmt", names: []string{"Print", "Printf", "Println"}, in: "source", not: []string{"cmd"}, why: "output goes to a passed writer"},
 	{pkg: "time", names: []string{"Sleep"}, in: "source", why: "a sleep cannot be cancelled: use internal/machine/sleep"},
 	{pkg: "time", names: []string{"Sleep"}, in: "tests", why: "a sleep makes a test depend on speed: poll, or use testing/synctest"},

@@ -81,6 +81,7 @@ var layers = []layer{
 		{dir: "internal/source", imports: "internal/machine/cache internal/machine/gocommand"},
 		{dir: "internal/machine", imports: "history cluster/levers internal/records internal/seed"},
 		{dir: "internal/capability", imports: "history"},
+		{dir: "internal/dev/testpasses", imports: "internal/dev/tier internal/machine/gocommand internal/text/jsonfile"},
 	}},
 	{"the record", []part{
 		{dir: "internal/model", imports: "history internal/seed"},
