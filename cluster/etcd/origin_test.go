@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -26,6 +25,7 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 )
 
 // origin is an operator's cluster, whose data a test rehearses on. It doesn't use the driver, so it can do what the driver never would. Its
@@ -326,7 +326,7 @@ func (o *origin) restore(size int, flags ...string) {
 		o.members = append(o.members, o.newMember())
 	}
 	for _, m := range o.members {
-		out, err := exec.Command(builtInEtcdutl(o.t), append([]string{"snapshot", "restore", snapshot, "--name", m.name, "--data-dir",
+		out, err := exec.Command(releasestest.Tool(o.t, releases.Etcdutl), append([]string{"snapshot", "restore", snapshot, "--name", m.name, "--data-dir",
 			filepath.Join(o.dir, m.name), "--initial-cluster", o.initialCluster(), "--initial-advertise-peer-urls", m.urls[0]}, flags...)...).CombinedOutput()
 		if err != nil {
 			o.t.Fatalf("restore: %v: %s", err, out)
@@ -334,21 +334,6 @@ func (o *origin) restore(size int, flags ...string) {
 	}
 	o.startAll()
 }
-
-// builtInEtcdutl returns the etcdutl that goes with the built-in server. A test that runs that tool calls it first, so that the
-// build doesn't count against a deadline.
-func builtInEtcdutl(t *testing.T) string {
-	tier.Slow(t, "it builds etcdutl")
-	path, err := buildEtcdutl()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
-var buildEtcdutl = sync.OnceValues(func() (string, error) {
-	return releases.Get(context.Background(), member.Version(), releases.Etcdutl, nil)
-})
 
 func memberStatus(ctx context.Context, conn *grpc.ClientConn) error {
 	_, err := pb.NewMaintenanceClient(conn).Status(ctx, &pb.StatusRequest{})

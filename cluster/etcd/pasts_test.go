@@ -13,6 +13,8 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 )
 
 // A rehearsal passes on the directories of any cluster that starts again and has equal hashes, and it sees the same keys and revision as
@@ -20,7 +22,7 @@ import (
 func TestRandomPasts(t *testing.T) {
 	t.Parallel()
 	tier.Slow(t, "it restarts members many times")
-	builtInEtcdutl(t)
+	releasestest.Tool(t, releases.Etcdutl)
 	seeds := 3
 	if tier.Soaking() {
 		seeds = 100

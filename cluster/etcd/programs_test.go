@@ -13,6 +13,8 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/clients"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 )
 
 // What each client program must answer, one after the other, without revisions. Only what a program supports is sent, and pairs that
@@ -59,17 +61,16 @@ func TestClientPrograms(t *testing.T) {
 
 func tellStory(t *testing.T, c *cluster.Cluster, p ClientProgram, ops []history.Op) {
 	name := p.Name
+	var env []string
 	if name == "etcdctl" {
-		tier.Slow(t, "it builds etcdctl")
-		if _, err := Etcdctl(t.Context(), []string{version.Version}, nil); err != nil {
-			t.Fatal(err)
-		}
+		env = []string{"XDG_CACHE_HOME=" + releasestest.CacheHome(t, releases.Version(version.Version), releases.Etcdctl)}
 		name += " " + version.Version
 	}
 	program, ok := FindClient(name)
 	if !ok {
 		t.Fatalf("%s is not built in", name)
 	}
+	program.Env = append(program.Env, env...)
 	if err := program.Check(t.Context(), p.supports); err != nil {
 		t.Fatal(err)
 	}

@@ -24,6 +24,8 @@ import (
 	"github.com/whitewater-kv/whitewater/harness"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 	"github.com/whitewater-kv/whitewater/internal/reporting/terminal"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 	"github.com/whitewater-kv/whitewater/reports"
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
@@ -82,7 +84,7 @@ func threeKeys(o *origin) *origin {
 
 func TestFromBumpedRevision(t *testing.T) {
 	t.Parallel()
-	builtInEtcdutl(t)
+	releasestest.Tool(t, releases.Etcdutl)
 	o := threeKeys(newOrigin(t, "", 1))
 	o.restore(1, "--bump-revision=1000000", "--mark-compacted")
 	o.do(putKey("/app/4", 0))
@@ -127,7 +129,7 @@ func TestFromRootWithoutPassword(t *testing.T) {
 
 func TestFromAlarms(t *testing.T) {
 	t.Parallel()
-	builtInEtcdutl(t)
+	releasestest.Tool(t, releases.Etcdutl)
 	o := threeKeys(newOrigin(t, "", 1))
 	o.do(enableAuth, alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE), alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_CORRUPT))
 	o.stopAll(syscall.SIGTERM)
@@ -184,8 +186,8 @@ func TestFromFourMembersAndOneThatNeverStarted(t *testing.T) {
 
 // A vendor's server restores a compressed snapshot with the etcdutl next to it, and that tool checks the checksum.
 func TestFromVendorBuild(t *testing.T) {
-	t.Parallel()
-	etcdutl := builtInEtcdutl(t)
+	etcdutl := releasestest.Tool(t, releases.Etcdutl)
+	t.Setenv("XDG_CACHE_HOME", releasestest.CacheHome(t, releases.Version(member.Version()), releases.Etcdutl))
 	o := threeKeys(newOrigin(t, "", 1))
 	snapshot, err := os.ReadFile(o.snapshot())
 	if err != nil {

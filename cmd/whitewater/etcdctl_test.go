@@ -6,30 +6,22 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"testing"
 	"time"
 
+	"github.com/rogpeppe/go-internal/testscript"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 )
 
-// builtEtcdctl returns the path of an etcdctl that this user has built; "" = none.
-func builtEtcdctl() string {
-	cache, err := releases.User()
-	if err != nil {
-		return ""
-	}
-	built, _ := cache.List()
-	for _, v := range built {
-		if cache.Has(v, releases.Etcdctl) {
-			return cache.Path(v, releases.Etcdctl)
-		}
-	}
-	return ""
+// realEtcdctl has a slow story use etcd's own etcdctl from here on.
+func realEtcdctl(ts *testscript.TestScript, _ bool, _ []string) {
+	ts.Setenv("REAL_ETCDCTL", releasestest.Tool(ts.Value(storyTest{}).(*testing.T), releases.Etcdctl))
 }
 
-// etcdctl is the program of that name for the stories: a real one if this user has built one, and otherwise a stand-in with the two
-// commands and the flags that examples/clients/etcdctl.sh uses.
+// etcdctl is the program of that name for the stories. Unless they call realetcdctl, it is a stand-in that only has put and get.
 func etcdctl() {
 	if real := os.Getenv("REAL_ETCDCTL"); real != "" {
 		cmd := exec.Command(real, os.Args[1:]...)

@@ -62,7 +62,6 @@ func TestStories(t *testing.T) {
 			}
 			env.Setenv("EXAMPLES", examples)
 			env.Setenv("PATIENT", filepath.Join(examples, "../../cmd/whitewater/testdata/patient.yaml"))
-			env.Setenv("REAL_ETCDCTL", builtEtcdctl())
 			env.Values[storyTest{}] = reflect.ValueOf(env.T()).FieldByName("T").Interface() // testscript only wraps it
 			env.Setenv("NO_COLOR", "1")
 			env.Setenv("GITHUB_ACTIONS", "")
@@ -70,7 +69,7 @@ func TestStories(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "awaits": awaits, "guards": guards, "nowhere": nowhere,
 			"endpoint": endpoint, "puts": puts, "keeps": keeps, "fills": fills, "gocaches": goCaches, "clock": setClock, "sshhost": sshHost,
-			"passed": passed, "figure": figure, "slow": slow},
+			"passed": passed, "figure": figure, "slow": slow, "realetcdctl": realEtcdctl},
 	})
 }
 

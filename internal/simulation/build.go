@@ -4,14 +4,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"go/version"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
@@ -98,8 +96,8 @@ func (s *Simulator) provide(ctx context.Context, from source) (p program, err er
 	return p, nil
 }
 
-// buildOwn builds a package of Whitewater.
-func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) {
+// ownSum identifies a program that is built in Whitewater's module.
+func (s *Simulator) ownSum(from source) (string, error) {
 	sum := sha256.New()
 	err := fs.WalkDir(s.Source, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || !from.needs(name) {
@@ -110,10 +108,16 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 		sum.Write(text)
 		return err
 	})
+	return s.tool.sum(from.own+from.tags, string(sum.Sum(nil))), err
+}
+
+// buildOwn builds a package in Whitewater's module.
+func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) {
+	sum, err := s.ownSum(from)
 	if err != nil {
 		return program{}, err
 	}
-	return s.cached(from, s.tool.sum(from.own+from.tags, string(sum.Sum(nil))), func(scratch, out string) error {
+	return s.cached(from, sum, func(scratch, out string) error {
 		module := filepath.Join(scratch, "module")
 		if err := os.CopyFS(module, s.Source); err != nil {
 			return err
@@ -121,7 +125,7 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 		defer s.announce(from)()
 		r := recipe{folder: module, pkg: from.own, tags: from.tags, flags: from.flags(), server: from.server, counted: from.counted, env: []string{"GOWORK=off"}}
 		if from.tracer {
-			_, err := s.tool.plain(ctx, r, "build", "-trimpath", "-ldflags=-w", "-o", out, "--", r.pkg)
+			_, err := s.tool.plain(ctx, r, "build", "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w", "-o", out, "--", r.pkg)
 			return err
 		}
 		return s.tool.build(ctx, r, out)
@@ -130,7 +134,7 @@ func (s *Simulator) buildOwn(ctx context.Context, from source) (program, error) 
 
 // needs reports whether a file of Whitewater's source may be part of one of its programs.
 func (from source) needs(file string) bool {
-	if from.own == builtInEtcd.own {
+	if from.own == builtInEtcd.own || from.own == builtInEtcdutl.own {
 		return file == "go.mod" || "./"+path.Dir(file) == from.own
 	}
 	if !from.tracer && strings.HasPrefix(file, "internal/simulation/tracer/kernel/") {
@@ -172,21 +176,15 @@ func (s *Simulator) buildPackage(ctx context.Context, from source) (program, err
 	return p, err
 }
 
-var requiredEtcd = regexp.MustCompile(`go\.etcd\.io/etcd/server/v3 v(\S+)`)
+// releaseSum identifies a program of a release of etcd.
+func (s *Simulator) releaseSum(from source) string {
+	return s.tool.sum(string(from.release), string(from.program))
+}
 
 func (s *Simulator) buildRelease(ctx context.Context, from source) (program, error) {
-	v := from.release
-	if v == builtIn {
-		module, err := fs.ReadFile(s.Source, "go.mod")
-		found := requiredEtcd.FindSubmatch(module)
-		if found == nil {
-			return program{}, errors.Join(errors.New("go.mod doesn't specify an etcd release"), err)
-		}
-		v = releases.Version(found[1])
-	}
-	return s.cached(from, s.tool.sum(string(v), string(from.program)), func(scratch, out string) error {
+	return s.cached(from, s.releaseSum(from), func(scratch, out string) error {
 		defer s.announce(from)()
-		pkg, err := releases.Download(ctx, v, from.program, scratch)
+		pkg, err := releases.Download(ctx, from.release, from.program, scratch)
 		if err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -25,12 +24,16 @@ func (s *Simulator) Unbuilt(cfg Config) (titles []string) {
 
 // hasRelease reports whether a program is one of a release of etcd, and is in the cache.
 func (s *Simulator) hasRelease(from source) bool {
-	v := string(from.release)
-	if from.release == builtIn {
-		module, _ := fs.ReadFile(s.Source, "go.mod") // a build says so if it is missing
-		if found := requiredEtcd.FindSubmatch(module); found != nil {
-			v = string(found[1])
-		}
+	var sum string
+	switch {
+	case s.tool == nil:
+		return false
+	case from == builtInEtcdutl:
+		sum, _ = s.ownSum(from) // a build reports what can't be read
+	case from.release != "":
+		sum = s.releaseSum(from)
+	default:
+		return false
 	}
-	return v != "" && s.tool != nil && cache.Use(filepath.Join(s.tool.cache, s.tool.sum(v, string(from.program))))
+	return cache.Use(filepath.Join(s.tool.cache, sum))
 }

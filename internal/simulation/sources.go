@@ -17,7 +17,7 @@ import (
 	"github.com/whitewater-kv/whitewater/scenarios"
 )
 
-// source says where a program comes from. It is a package of Whitewater, a package as go build finds it in a folder, or a program of a
+// source says where a program comes from. It is a package of Whitewater or of its go.mod, a package as go build finds it in a folder, or a program of a
 // release of etcd.
 type source struct {
 	title  string // for messages
@@ -27,7 +27,7 @@ type source struct {
 	tags   string // with commas between them
 	// version takes the place of what go.mod says: a version of the package's module, MODULE@VERSION, or the absolute path of a checkout.
 	version string
-	release releases.Version // builtIn = that of the built-in etcd
+	release releases.Version
 	program releases.Program
 	server  bool // it gets coverage counters, and what debuggers need
 	tracer  bool // it is the tracer, which is built without the overlay
@@ -36,7 +36,6 @@ type source struct {
 
 const (
 	etcdName = "etcd"
-	builtIn  = releases.Version("built-in")
 	// withoutGRPC is the build tag that leaves out the built-in client for gRPC.
 	withoutGRPC = "whitewater_nogrpc"
 	// withoutServer leaves out etcd's server. In a simulation, that is a program of its own.
@@ -49,6 +48,8 @@ var (
 	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC + "," + withoutServer + "," + withoutReports}
 	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store", tags: withoutGRPC + "," + withoutReports}
 	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
+	// builtInEtcdutl is a tool of our go.mod, so it shares most packages with the harness.
+	builtInEtcdutl = source{title: "the built-in etcdutl", own: "go.etcd.io/etcd/etcdutl/v3", program: releases.Etcdutl}
 )
 
 // named is a source with the name that its program has in the simulation.
@@ -144,7 +145,7 @@ func etcdOf(t scenarios.Target) (server, restorer source, err error) {
 		programs := v.Programs()
 		return ofRelease(v, releases.Etcd), ofRelease(v, programs[len(programs)-1]), nil
 	case t.Binary == "":
-		return builtInEtcd, ofRelease(builtIn, releases.Etcdutl), nil
+		return builtInEtcd, builtInEtcdutl, nil
 	}
 	checkout, err := filepath.Abs(t.Binary)
 	server = source{title: "etcd in " + t.Binary, folder: checkout, pkg: ".", server: true}

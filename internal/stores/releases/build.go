@@ -36,7 +36,8 @@ func (c Cache) build(ctx context.Context, v Version, p Program, say func(string)
 			return err
 		}
 		defer step("compiling (the first time takes minutes)")()
-		_, err = goCommand(ctx, scratch, "build", "-trimpath", "-buildvcs=false", "-o", filepath.Base(out), pkg)
+		// Like etcd's own downloads, the program has no debugging information, which makes it faster to build.
+		_, err = goCommand(ctx, scratch, "build", "-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-w", "-o", filepath.Base(out), pkg)
 		return err
 	})
 }

@@ -35,6 +35,9 @@ func TestOrder(t *testing.T) {
 	}
 }
 
+// writesOutput is a script for fakeGo that succeeds.
+const writesOutput = `while [ "$1" != -o ]; do shift; done; echo built >"$2"`
+
 // fakeGo puts a go command into PATH that runs the given shell script for "go build". It returns the file with its other arguments.
 func fakeGo(t *testing.T, build string) (asked string) {
 	dir := t.TempDir()
@@ -75,7 +78,7 @@ func TestProvide(t *testing.T) {
 
 // All modules of etcd are from the requested release, whatever its tags require.
 func TestOneVersion(t *testing.T) {
-	file := fakeGo(t, `echo built >"$5"`)
+	file := fakeGo(t, writesOutput)
 	if _, err := (Cache{t.TempDir()}).Provide(t.Context(), "3.8.0-alpha.0", Etcdutl, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +143,7 @@ func TestNearest(t *testing.T) {
 
 // A build isn't disturbed if another one of the same release is given up in the meantime.
 func TestBuildBesideFailedOne(t *testing.T) {
-	fakeGo(t, `echo built >"$5"`)
+	fakeGo(t, writesOutput)
 	cache := Cache{t.TempDir()}
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()

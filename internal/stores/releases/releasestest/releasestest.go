@@ -1,0 +1,56 @@
+// Package releasestest gives tests the etcdctl and the etcdutl of the built-in release. They are tools of our own go.mod, so they share
+// nearly all packages with the tests. Package releases would build each with other versions of gRPC and protobuf, which takes minutes.
+package releasestest
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
+	"github.com/whitewater-kv/whitewater/internal/stores/releases"
+)
+
+// built has the paths of the programs that a test has asked for.
+var built = struct {
+	sync.Mutex
+	paths map[releases.Program]string
+}{paths: map[releases.Program]string{}}
+
+// Tool returns the path of a program, and puts the calling test into the slow tier. A test should call it first, so that the build
+// doesn't count against a deadline.
+func Tool(t *testing.T, p releases.Program) string {
+	t.Helper()
+	tier.Slow(t, "it builds "+string(p))
+	built.Lock()
+	defer built.Unlock()
+	if path := built.paths[p]; path != "" {
+		return path
+	}
+	cmd := gocommand.New(t.Context(), "tool", "-n", "go.etcd.io/etcd/"+string(p)+"/v3")
+	var complaints strings.Builder
+	cmd.Stderr = &complaints
+	path, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("build %s: %v\n%s", p, err, &complaints)
+	}
+	built.paths[p] = strings.TrimSpace(string(path))
+	return built.paths[p]
+}
+
+// CacheHome returns a directory for XDG_CACHE_HOME in which the Tool has already been built as a program of a release.
+func CacheHome(t *testing.T, v releases.Version, p releases.Program) string {
+	t.Helper()
+	tool, home := Tool(t, p), t.TempDir()
+	path := releases.Cache{Dir: filepath.Join(home, "whitewater", "etcd")}.Path(v, p)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink(tool, path); err != nil {
+		t.Fatal(err)
+	}
+	return home
+}
