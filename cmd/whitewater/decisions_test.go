@@ -29,11 +29,14 @@ func TestDecisions(t *testing.T) {
 	for _, store := range decidedStores {
 		t.Run(store.name, func(t *testing.T) {
 			if store.name != fastStore {
-				tier.Slow(t, slowDecisions)
+				tier.Slow(t, "it calls six entry points for each fault and workload")
 			}
 			// Each store gets a process. Cobra never frees a command with completions, and the test changes the environment.
 			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestDecisions$")
 			cmd.Env = append(os.Environ(), decidedVariable+"="+store.name)
+			if !tier.SlowRuns(t) {
+				cmd.Env = append(cmd.Env, abridgedVariable+"=1")
+			}
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Errorf("%v\n%s", err, out)
 			}
@@ -42,9 +45,9 @@ func TestDecisions(t *testing.T) {
 }
 
 const (
-	decidedVariable = "DECIDED_STORE"
-	fastStore       = "requests"
-	slowDecisions   = "it calls six entry points for each fault and workload"
+	decidedVariable  = "DECIDED_STORE"
+	abridgedVariable = "DECIDED_ABRIDGED" // only three members in real time
+	fastStore        = "requests"
 )
 
 func decideFor(t *testing.T, store decidedStore) {
@@ -55,11 +58,11 @@ func decideFor(t *testing.T, store decidedStore) {
 	runner.SkipProbes = true
 	for _, nodes := range []int{1, 2, 3} {
 		for _, simulated := range []bool{false, true} {
+			if (nodes != 3 || simulated) && os.Getenv(abridgedVariable) != "" {
+				continue
+			}
 			c := &setting{store: store, nodes: nodes, simulated: simulated, goTests: goTests}
 			t.Run(c.name(), func(t *testing.T) {
-				if nodes != 3 || simulated {
-					tier.Slow(t, slowDecisions)
-				}
 				c.prepare(t)
 				cells := c.decideAll()
 				c.compareWithTable(t, cells)

@@ -19,6 +19,7 @@ func TestTwoPasses(t *testing.T) {
 	program, plan := filepath.Join(dir, "testpasses"), filepath.Join(dir, "plan.json")
 	output(t, gocommand.New(t.Context(), "build", "-o", program, "."))
 	t.Chdir("testdata/tiers")
+	t.Setenv("WHITEWATER_RECORDED", "1")
 	goTest := func(name, slow string, flags ...string) string {
 		t.Setenv("WHITEWATER_SLOW", slow)
 		return saved(t, name, output(t, gocommand.New(t.Context(), append([]string{"test", "-json", "-vet=off"}, flags...)...)))
@@ -39,6 +40,12 @@ func TestTwoPasses(t *testing.T) {
 	err := run(&said, []string{"verify", goTest("selected.json", "", "-run", "^Test"), slow})
 	if err == nil || !strings.HasSuffix(err.Error(), "tiers Example") {
 		t.Errorf("after a pass without the example: %v", err)
+	}
+
+	// Without -json, as in a child process, nobody would learn that a test was skipped.
+	out, err := gocommand.New(t.Context(), "test", "-vet=off", "-run", "^TestSlow$").CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "CI can't see") {
+		t.Errorf("an unrecorded skip: %v\n%s", err, out)
 	}
 }
 
