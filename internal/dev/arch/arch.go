@@ -48,12 +48,8 @@ type source struct {
 	file      *ast.File
 }
 
-// judge reads every Go file of a module and returns all violations of the rules, in order of their place.
-func judge(tree fs.FS) ([]string, error) {
-	sources, err := read(tree)
-	if err != nil {
-		return nil, err
-	}
+// judge returns all violations of the rules in the Go files of a module, in order of their place.
+func judge(sources []*source) []string {
 	fake := map[string]bool{}
 	for _, s := range sources {
 		for _, imp := range s.file.Imports {
@@ -69,7 +65,7 @@ func judge(tree fs.FS) ([]string, error) {
 	}
 	found = slices.Concat(found, packageDocs(sources), names(sources))
 	slices.Sort(found)
-	return slices.Compact(found), nil
+	return slices.Compact(found)
 }
 
 func read(tree fs.FS) (sources []*source, err error) {

@@ -1,18 +1,39 @@
 package arch
 
 import (
+	"io/fs"
 	"os"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/fstest"
 )
 
-// The whole tree follows the rules.
-func TestTree(t *testing.T) {
-	found, err := judge(os.DirFS("../../.."))
+var readOwn = sync.OnceValues(func() ([]*source, error) { return read(os.DirFS("../../..")) })
+
+// ownSources returns the Go files of this module. They are parsed once for all tests.
+func ownSources(t *testing.T) []*source {
+	t.Helper()
+	sources, err := readOwn()
 	if err != nil {
 		t.Fatal(err)
 	}
+	return slices.Clone(sources)
+}
+
+func parsed(t *testing.T, tree fs.FS) []*source {
+	t.Helper()
+	sources, err := read(tree)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sources
+}
+
+// The whole tree follows the rules.
+func TestTree(t *testing.T) {
+	found := judge(ownSources(t))
 	for _, f := range found {
 		t.Error(f)
 	}
@@ -67,10 +88,7 @@ func TestTeeth(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			text := "// Package x is for a test.\npackage x\n\n" + c.text + "\n"
-			found, err := judge(fstest.MapFS{c.file: {Data: []byte(text)}})
-			if err != nil {
-				t.Fatal(err)
-			}
+			found := judge(parsed(t, fstest.MapFS{c.file: {Data: []byte(text)}}))
 			if got := strings.Join(found, "\n"); !strings.Contains(got, c.want) || !strings.HasPrefix(got, c.file+":") {
 				t.Errorf("found %q, want %q", got, c.want)
 			}
@@ -122,8 +140,7 @@ func f() { time.Sleep(1) }
 		"store/testdata/bad.go":  {Data: []byte(`package bad; func init() {}`)},
 		"cmd/whitewater/main.go": {Data: []byte("// Command whitewater is for a test.\npackage main\nimport \"os\"\nfunc main() { os.Exit(0) }\n")},
 	}
-	found, err := judge(tree)
-	if err != nil || len(found) > 0 {
-		t.Errorf("%v, %v", found, err)
+	if found := judge(parsed(t, tree)); len(found) > 0 {
+		t.Error(found)
 	}
 }

@@ -1,7 +1,6 @@
 package arch
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,10 +8,7 @@ import (
 )
 
 func TestNoNeedlessExports(t *testing.T) {
-	sources, err := read(os.DirFS("../../.."))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sources := ownSources(t)
 	for _, found := range exports(sources) {
 		t.Error(found)
 	}
@@ -72,10 +68,7 @@ type (
 // The public surface stays small. A new package belongs below internal.
 func TestImportablePackages(t *testing.T) {
 	const most = 28
-	sources, err := read(os.DirFS("../../.."))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sources := ownSources(t)
 	var importable []string
 	for _, s := range sources {
 		if !isInternal(s.dir) && s.file.Name.Name != "main" && !strings.HasSuffix(s.path, "_test.go") && !slices.Contains(importable, s.dir) {

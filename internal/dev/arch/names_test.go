@@ -2,7 +2,6 @@ package arch
 
 import (
 	"maps"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -65,10 +64,7 @@ func TestNamesThatAreNotCompared(t *testing.T) {
 
 // The rule finds the real catalogs, and a file loses its exemption when it no longer needs one.
 func TestExemptionsAreNeeded(t *testing.T) {
-	sources, err := read(os.DirFS("../../.."))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sources := ownSources(t)
 	sources = slices.DeleteFunc(sources, func(s *source) bool { return s.test })
 	unneeded := slices.Collect(maps.Keys(mayCompareNames))
 	for _, c := range catalogs {

@@ -16,10 +16,7 @@ var (
 
 // Each design rule names tests, and they exist.
 func TestDesignRulesNameTheirTests(t *testing.T) {
-	sources, err := read(os.DirFS("../../.."))
-	if err != nil {
-		t.Fatal(err)
-	}
+	sources := ownSources(t)
 	declared := map[string]bool{}
 	for _, s := range sources {
 		for _, d := range s.file.Decls {

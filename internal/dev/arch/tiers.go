@@ -28,16 +28,12 @@ var storyConditions = []string{"native-linux", "unix", "amd64", "fuse", "tracing
 
 // unreachable returns the places at which a test of the module could escape both tiers of package tier on the machine of continuous
 // integration, in their order.
-func unreachable(tree fs.FS) ([]string, error) {
+func unreachable(tree fs.FS, sources []*source) ([]string, error) {
 	script, err := fs.ReadFile(tree, ciScript)
 	if err != nil {
 		return nil, err
 	}
 	t := tiers{tree: tree, script: string(script)}
-	sources, err := read(tree)
-	if err != nil {
-		return nil, err
-	}
 	for _, s := range sources {
 		if s.test && s.dir != "internal/dev/tier" {
 			t.source(s)

@@ -12,7 +12,7 @@ import (
 
 // Every test is in the fast tier or in the slow one.
 func TestEveryTestIsReached(t *testing.T) {
-	found, err := unreachable(os.DirFS("../../.."))
+	found, err := unreachable(os.DirFS("../../.."), ownSources(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,8 @@ func TestHiddenTests(t *testing.T) {
 		{"Makefile", "\tgo test -run '^$$' -bench . ./...", ""},
 		{"Makefile", "\tgo test -race -tags small ./x", ""},
 	} {
-		found, err := unreachable(fstest.MapFS{ciScript: {Data: []byte("[common]=package")}, "module/go.mod": {}, c.file: {Data: []byte(c.text)}})
+		tree := fstest.MapFS{ciScript: {Data: []byte("[common]=package")}, "module/go.mod": {}, c.file: {Data: []byte(c.text)}}
+		found, err := unreachable(tree, parsed(t, tree))
 		if got := strings.Join(found, "\n"); err != nil || !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: found %q, %v; want %q", c.text, got, err, c.want)
 		}
