@@ -17,16 +17,23 @@ func reserve(folder string) *os.File {
 	if err != nil {
 		return nil
 	}
-	zeros := make([]byte, 64<<10)
-	err = os.Remove(file.Name())
-	for n := 0; n < reserveBytes && err == nil; n += len(zeros) {
-		_, err = file.Write(zeros)
-	}
-	if err != nil {
+	if os.Remove(file.Name()) != nil || occupy(file) != nil {
 		file.Close()
 		return nil
 	}
 	return file
+}
+
+// occupy gives an empty file reserveBytes of the disk. It only writes them if the file system can't allocate them otherwise.
+func occupy(file *os.File) (err error) {
+	if allocate(file, reserveBytes) == nil {
+		return nil
+	}
+	zeros := make([]byte, 64<<10)
+	for n := 0; n < reserveBytes && err == nil; n += len(zeros) {
+		_, err = file.Write(zeros)
+	}
+	return err
 }
 
 // FreeReserve frees the room that a new run has set aside, so that it can be stored on a disk that has filled up. It reports whether there
