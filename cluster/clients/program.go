@@ -173,7 +173,7 @@ func (p Program) startHere(name, log, family string, own func(kind, what string)
 		<-proc.Done()
 		ctx, cancel := context.WithTimeout(context.Background(), endTimeout)
 		defer cancel()
-		_, _ = procs.Cleanup(ctx, []procs.Owned{{Kind: procs.Family, What: branch}}) // SIGKILL can only come too late
+		_ = procs.EndFamily(ctx, branch) // SIGKILL can only come too late
 	})
 	return c, nil
 }

@@ -77,7 +77,7 @@ func (c commands) execute(ctx context.Context, step int, command string, hit nem
 	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout)
 	defer cancel()
 	err = p.Kill(ending)
-	_, left := procs.Cleanup(ending, []procs.Owned{{Kind: procs.Family, What: family}})
+	left := procs.EndFamily(ending, family)
 	if exit, _ := p.Exit(); err == nil && exit.Status != "exit status 0" {
 		err = errors.New(exit.Status)
 	}

@@ -42,7 +42,7 @@ func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
 	}
 	for _, o := range owned {
 		if o.Kind == Family {
-			pids = append(pids, family(o.What, groups)...)
+			pids = append(pids, family(o.What, groups, anyAge)...)
 		}
 	}
 	for _, what := range pids {
@@ -69,6 +69,25 @@ func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
 	}
 	return ended, errors.Join(errs...)
 }
+
+// EndFamily ends the processes that have the token of a family which this process has started. It is cheaper than Cleanup, because it
+// doesn't read the environments of older processes.
+func EndFamily(ctx context.Context, token string) error {
+	var members []Owned
+	for _, what := range family(token, nil, notOlderThanUs) {
+		members = append(members, Owned{Kind: "pid", What: what})
+	}
+	_, err := Cleanup(ctx, members)
+	return err
+}
+
+// ageLimit says which processes may belong to a family.
+type ageLimit int
+
+const (
+	anyAge ageLimit = iota
+	notOlderThanUs
+)
 
 // removeGroup removes the control group of a process that has ended.
 func removeGroup(dir string) (removed bool, err error) {

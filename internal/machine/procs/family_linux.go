@@ -31,17 +31,22 @@ func awaitEnd(pid int) {
 }
 
 // family returns the processes of a family, as "PID STARTTIME".
-func family(what string, groups map[string]bool) (members []string) {
+func family(what string, groups map[string]bool, age ageLimit) (members []string) {
 	token, folder, _ := strings.Cut(what, " ")
 	if token == "" {
 		return nil
 	}
+	var earliest time.Duration
+	if age == notOlderThanUs {
+		ownStart, _ := startTime(os.Getpid()) // without it, every process is looked at
+		earliest = ticks([]string{ownStart})
+	}
 	for _, pid := range procfs.PIDs() {
-		process := "/proc/" + strconv.Itoa(pid)
-		if pid == os.Getpid() || !marked(process, token) && !within(process, folder, groups) {
+		start, err := startTime(pid)
+		if err != nil || pid == os.Getpid() || ticks([]string{start}) < earliest {
 			continue
 		}
-		if start, err := startTime(pid); err == nil {
+		if process := "/proc/" + strconv.Itoa(pid); marked(process, token) || within(process, folder, groups) {
 			members = append(members, fmt.Sprintf("%d %s", pid, start))
 		}
 	}

@@ -28,6 +28,17 @@ func TestFamily(t *testing.T) {
 	}
 }
 
+func TestEndFamily(t *testing.T) {
+	own := "own" + strconv.Itoa(os.Getpid())
+	child := parent(t, "deserter", "", FamilyVariable+"="+own)
+	if err := EndFamily(bounded(t), own+"x"); err != nil || !Alive(child) {
+		t.Fatalf("the end of another family has ended %q: %v", child, err)
+	}
+	if err := EndFamily(bounded(t), own); err != nil || Alive(child) {
+		t.Errorf("%q is still alive: %v", child, err)
+	}
+}
+
 // Programs may overwrite their environment. Then the folder and the group together identify them, and neither does alone.
 func TestFamilyByFolder(t *testing.T) {
 	folder := t.TempDir()
