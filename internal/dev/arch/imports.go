@@ -127,12 +127,12 @@ func resolve(layers []layer) map[string][]string {
 
 // notFor has exceptions from layers. The longest matching name applies.
 var notFor = map[string][]string{
-	"harness":          {"cluster/etcd", "cluster/memkv", "harness/campaign", "internal/stores/drivers"}, // its tests need no etcd
-	"harness/campaign": builtInStores,
-	"internal/search":  builtInStores,
+	"harness":          {"cluster/etcd", "cluster/memkv", "harness/campaign", "internal/stores/drivers", storeClients}, // its tests need no etcd
+	"harness/campaign": append([]string{storeClients}, builtInStores...),
+	"internal/search":  append([]string{storeClients}, builtInStores...),
 	"internal/runner":  builtInStores, // Go tests link it
 
-	"internal/simulation": append([]string{"harness/campaign"}, builtInStores...),
+	"internal/simulation": append([]string{"harness/campaign", storeClients}, builtInStores...),
 
 	// A driver can't ask where its members run.
 	"cluster/etcd":           {"cluster/local"},
@@ -144,6 +144,9 @@ var notFor = map[string][]string{
 	// They only describe clusters.
 	"scenarios": {"cluster/etcd", "cluster/memkv", "cluster/clients", "internal/stores/drivers", "internal/stores/members"},
 }
+
+// storeClients is the package that links gRPC.
+const storeClients = "internal/fit/storeclient"
 
 // builtInStores are the packages that link etcd's server.
 var builtInStores = []string{"cluster/etcd/member", "internal/stores/drivers"}
