@@ -34,6 +34,9 @@ func TestMain(m *testing.M) {
 		return
 	}
 	tier.MostlyWaiting()
+	if strings.HasSuffix(os.Args[0], ".test") { // the commands of stories keep the program's own settings
+		tier.CollectLess()
+	}
 	runner.SkipProbes = os.Getenv(noLaunch) != "" || os.Getenv(clockFile) != ""
 	runner.BeforeLaunch = sweepInMemory
 	testscript.Main(m, map[string]func(){"whitewater": testedMain, "etcdctl": etcdctl, "gotest": goTestMain, "gotests": goTestsMain, "imitator": imitator})

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 	"testing"
 )
@@ -98,4 +99,12 @@ func Rounds(t testing.TB, n, soak int) int {
 // in packages whose tests spend most of their time waiting for servers.
 func MostlyWaiting() {
 	_ = flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))) // the flag exists, and the command line is read later
+}
+
+// CollectLess lets the heap grow further between garbage collections, unless GOGC is set. TestMain calls it in packages whose tests
+// allocate much and keep little, so that they would collect all the time.
+func CollectLess() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
 }

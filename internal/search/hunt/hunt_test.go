@@ -34,6 +34,7 @@ import (
 
 func TestMain(m *testing.M) {
 	generate.BuiltInCorpus = fstest.MapFS{}
+	tier.CollectLess()
 	os.Exit(m.Run())
 }
 

@@ -1,0 +1,12 @@
+package calibration
+
+import (
+	"testing"
+
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+)
+
+func TestMain(m *testing.M) {
+	tier.CollectLess()
+	m.Run()
+}
