@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 )
 
 // The comparison with etcd's benchmark runs through, here with a stand-in for that program, and fails loudly if one of the
@@ -19,7 +20,7 @@ func TestCompareBenchmark(t *testing.T) {
 		if err := os.WriteFile(program, []byte("#!/bin/sh\n"+benchmark+"\n"), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		cmd := exec.Command("bash", "../../tools/compare-benchmark.sh")
+		cmd := compareBenchmark()
 		cmd.Env = append(os.Environ(), "PEERS=etcd", "BENCHMARK="+program, "ROUNDS=1", "TOTAL=300", "NODES=1")
 		out, err := cmd.CombinedOutput()
 		return string(out), err
@@ -48,10 +49,15 @@ func TestCompareBenchmarkNamesAMissingPeer(t *testing.T) {
 		"redis-benchmark": "needs redis-server .* leave redis-benchmark out of PEERS",
 		"ab":              "unknown peer ab; allowed in PEERS: etcd, ",
 	} {
-		cmd := exec.Command("bash", "../../tools/compare-benchmark.sh")
+		cmd := compareBenchmark()
 		cmd.Env = []string{"PATH=" + path, "PEERS=" + peer}
 		if out, err := cmd.CombinedOutput(); err == nil || !regexp.MustCompile(want).Match(out) {
 			t.Errorf("%s: %v:\n%s", peer, err, out)
 		}
 	}
+}
+
+func compareBenchmark() *exec.Cmd {
+	gocommand.AvoidTestCache() // the script may have changed, and it builds the program
+	return exec.Command("bash", "../../tools/compare-benchmark.sh")
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/machine/procs"
 )
 
@@ -69,6 +70,7 @@ func launchEngine(t *testing.T) *engine {
 	dir, err := os.MkdirTemp("", "whitewater-dockerd-")
 	must(t, err)
 	must(t, os.Chmod(dir, 0o755))
+	gocommand.AvoidTestCache() // the script may have changed
 	e := &engine{t: t, dir: dir, script: exec.Command("sh", "testdata/engine.sh", dir)}
 	e.script.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // it must survive a signal to the test's process group
 	e.lifeline, err = e.script.StdinPipe()
