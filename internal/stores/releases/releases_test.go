@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/dev/tier"
 )
 
 func TestParse(t *testing.T) {
@@ -32,6 +33,22 @@ func TestOrder(t *testing.T) {
 	slices.SortFunc(got, Compare)
 	if !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
+	}
+}
+
+// The tools of a recent release can be downloaded, with all that they import. Other tests build them with our own go.mod instead.
+func TestDownloadTools(t *testing.T) {
+	tier.Slow(t, "it downloads modules")
+	for _, p := range []Program{Etcdctl, Etcdutl} {
+		dir := t.TempDir()
+		pkg, err := Download(t.Context(), "3.7.3", p, dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		names, err := goCommand(t.Context(), dir, "list", "-deps", "-f", "{{.Name}}", pkg)
+		if err != nil || !strings.HasSuffix(string(names), "\nmain\n") {
+			t.Errorf("%s isn't a complete program: %v", pkg, err)
+		}
 	}
 }
 

@@ -5,11 +5,11 @@ package releasestest
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/cache"
 	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/stores/releases"
 )
@@ -30,15 +30,17 @@ func Tool(t *testing.T, p releases.Program) string {
 	if path := built.paths[p]; path != "" {
 		return path
 	}
-	cmd := gocommand.New(t.Context(), "tool", "-n", "go.etcd.io/etcd/"+string(p)+"/v3")
-	var complaints strings.Builder
-	cmd.Stderr = &complaints
-	path, err := cmd.Output()
+	// Each test binary has its own copy, because they run in parallel. go tool would ignore the compiler flags in GOFLAGS.
+	dir, err := cache.Dir("test-tools")
 	if err != nil {
-		t.Fatalf("build %s: %v\n%s", p, err, &complaints)
+		t.Fatal(err)
 	}
-	built.paths[p] = strings.TrimSpace(string(path))
-	return built.paths[p]
+	path := filepath.Join(dir, filepath.Base(os.Args[0]), string(p))
+	if out, err := gocommand.New(t.Context(), "build", "-o", path, "go.etcd.io/etcd/"+string(p)+"/v3").CombinedOutput(); err != nil {
+		t.Fatalf("build %s: %v\n%s", p, err, out)
+	}
+	built.paths[p] = path
+	return path
 }
 
 // CacheHome returns a directory for XDG_CACHE_HOME in which the Tool has already been built as a program of a release.
