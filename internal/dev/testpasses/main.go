@@ -32,5 +32,5 @@ func run(out io.Writer, args []string) error {
 	case len(args) >= 2 && args[0] == "slowest":
 		return printSlowest(out, args[1:])
 	}
-	return errors.New("usage: plan FAST PLAN | exec PLAN BINARY ARG... | verify FAST SLOW | slowest OUTPUT")
+	return errors.New("usage: plan FAST PLAN | exec PLAN BINARY ARG... | slowest OUTPUT... | verify FAST SLOW")
 }

@@ -51,7 +51,7 @@ func leftOutPatterns(fast pass) map[string]string {
 	}
 	patterns := map[string]string{}
 	for pkg, all := range alternatives {
-		slices.Sort(all) // the same tests give the same plan, so their results can be cached
+		slices.Sort(all)
 		patterns[pkg] = strings.Join(all, "|")
 	}
 	return patterns

@@ -37,7 +37,7 @@ func verify(out io.Writer, fastPath, slowPath string) error {
 }
 
 // inNeither returns the declared tests that the fast pass lacks, and those that it has left out but the slow pass lacks. A test that
-// is skipped in both has said what this machine lacks, because only package tier may skip.
+// the slow pass skips without being abridged has said what this machine lacks, because only package tier may skip.
 func inNeither(declared []test, fast, slow pass) (missing []string) {
 	for _, t := range declared {
 		if fast[t].action == "" {

@@ -20,27 +20,19 @@ const slowVariable = "WHITEWATER_SLOW"
 // recordedVariable is set while CI reads from the output of go test -json which tests have left something to the slow tier.
 const recordedVariable = "WHITEWATER_RECORDED"
 
-// slowIsOn fails a test that would leave something out without CI's knowledge, as it does in a child process of another test.
-func slowIsOn(t testing.TB) bool {
+// Abridged is the attribute of a test that has left all or a part of its work to the slow tier. CI repeats those tests there, and no others that
+// have passed.
+const Abridged = "abridged"
+
+// SlowRuns reports whether the slow tier is turned on. If it isn't, the calling test is marked as Abridged. That fails if CI can't see the
+// mark, as in a child process of another test.
+func SlowRuns(t testing.TB) bool {
 	t.Helper()
 	if os.Getenv(slowVariable) != "" {
 		return true
 	}
 	if os.Getenv(recordedVariable) != "" && flag.Lookup("test.v").Value.String() != "test2json" {
 		t.Fatal("CI can't see what a child process leaves to the slow tier; use package tier in the parent test")
-	}
-	return false
-}
-
-// Abridged is the attribute of a test that has left a part of its work to the slow tier. CI repeats those tests there, and no others that
-// have passed.
-const Abridged = "abridged"
-
-// SlowRuns reports whether the slow tier is turned on. If it isn't, the calling test is marked as Abridged.
-func SlowRuns(t testing.TB) bool {
-	t.Helper()
-	if slowIsOn(t) {
-		return true
 	}
 	t.Attr(Abridged, "true")
 	return false
@@ -49,7 +41,7 @@ func SlowRuns(t testing.TB) bool {
 // Slow puts the calling test into the slow tier. The reason says what takes the time, such as "it builds a simulation".
 func Slow(t testing.TB, reason string) {
 	t.Helper()
-	if !slowIsOn(t) {
+	if !SlowRuns(t) {
 		t.Skipf("slow, because %s; %s=1 runs it", reason, slowVariable)
 	}
 }

@@ -1,4 +1,4 @@
-// Package tiers has a test of each kind, and each one says when it does its work.
+// Package tiers has a test of each kind.
 package tiers
 
 import (
