@@ -1,4 +1,4 @@
-//go:build !whitewater_portable
+//go:build !whitewater_portable && !faketime
 
 package store
 

@@ -1,4 +1,4 @@
-//go:build !linux || whitewater_portable
+//go:build !linux || whitewater_portable || faketime
 
 package store
 
@@ -7,5 +7,5 @@ import (
 	"os"
 )
 
-// allocate fails, because only Linux has fallocate.
+// allocate fails, because only Linux has fallocate. In a simulation, which has the tag faketime, that call only makes a hole.
 func allocate(*os.File, int64) error { return errors.ErrUnsupported }
