@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	promfs "github.com/prometheus/procfs"
@@ -32,9 +33,12 @@ func ReadUsage() (Usage, bool) {
 	return u, u.All > 0 && len(u.processes) > 0
 }
 
-// ReadOwnUsage is the part of ReadUsage that is about this process and its descendants. It doesn't read the files of other processes, so
-// it is much cheaper on a machine that has many.
+// ReadOwnUsage is the part of ReadUsage that is about this process and its descendants. It only asks other processes for their marks,
+// which is much cheaper than reading their files.
 func ReadOwnUsage() (Usage, bool) {
+	if !listsChildren() {
+		return ReadUsage()
+	}
 	u := Usage{processes: map[int]process{}}
 	marked := markedProcesses()
 	pending := append(slices.Collect(maps.Keys(marked)), os.Getpid())
@@ -49,6 +53,12 @@ func ReadOwnUsage() (Usage, bool) {
 	}
 	return u, len(u.processes) > 0
 }
+
+// listsChildren reports whether the kernel was built with CONFIG_PROC_CHILDREN.
+var listsChildren = sync.OnceValue(func() bool {
+	_, err := os.Stat(fmt.Sprintf("/proc/self/task/%d/children", os.Getpid()))
+	return err == nil
+})
 
 // read adds a process, unless it has ended.
 func (u Usage) read(pid int) {

@@ -25,6 +25,9 @@ func TestProcessors(t *testing.T) {
 
 // Our own usage has the descendants, and no other process.
 func TestOwnUsage(t *testing.T) {
+	if !listsChildren() {
+		tier.Lacks(t, "a kernel that lists the children of a process")
+	}
 	p := shell(t, "(while :; do :; done) & wait", 0)
 	until(t, "the grandchild's work counts", func() bool {
 		own, _ := ReadOwnUsage()
