@@ -10,7 +10,7 @@
 //   - [Open] reads a stored run, to judge it again.
 //   - [Resolve] turns a scenario into a [Plan], with every choice made.
 //   - [Names] returns what scenarios.Find needs to load a scenario, and [DrawSeed] gives it a seed.
-//   - [Provide] and [ClientOf] prepare the programs of a target file.
+//   - [Provide] builds the programs of a target file.
 //
 // # Inside a run
 //

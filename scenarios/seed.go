@@ -40,7 +40,7 @@ func huntingTable(h *Hunting) object {
 const AnyFault = "any"
 
 // Seed is a scenario file from which a hunt makes scenarios. It may be incomplete, and each value without quotes may be a choice such as
-// "kill | stop". It isn't safe for concurrent use.
+// "kill | stop". Several hunts may draw from it at once.
 type Seed struct {
 	Name string // of the file, without its extension
 

@@ -14,7 +14,7 @@ import (
 	"github.com/whitewater-kv/whitewater/workloads"
 )
 
-// Sendable returns the workloads that a store has after Greet, with only those operations in their mixes that its client can send.
+// Sendable returns the workloads that a store has after storeclient.Greet, with only those operations in their mixes that its client can send.
 func Sendable(store *target.Store, all []workloads.Workload) (left []workloads.Workload) {
 	greeted := *store
 	greeted.Supports = append([]string{}, store.Supports...)
@@ -56,7 +56,7 @@ type Gap struct {
 	Needs   string // what would turn it on
 }
 
-// Gaps returns what runs of a store leave out, after Greet. Impossible says that of faults.
+// Gaps returns what runs of a store leave out, after storeclient.Greet. Impossible says that of faults.
 func Gaps(store *target.Store) (gaps []Gap) {
 	lacks := func(request string) bool { return store.API == "" && !slices.Contains(store.Supports, request) }
 	client := func(request, field string) string {

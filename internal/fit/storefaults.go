@@ -12,7 +12,7 @@ import (
 
 // This file answers questions about the store of a target file alone, whatever the machine and the place.
 
-// Impossible returns why a store can't have a fault, or nil. net says that each member has a network of its own. Until Greet has asked the
+// Impossible returns why a store can't have a fault, or nil. net says that each member has a network of its own. Until storeclient.Greet has asked the
 // store's client program, faults that need its requests are impossible.
 func Impossible(store *target.Store, fault string, net bool) error {
 	f, err := nemesis.Find(fault)

@@ -22,7 +22,7 @@ func (s *Simulator) Unbuilt(cfg Config) (titles []string) {
 	return slices.Compact(titles)
 }
 
-// hasRelease reports whether a program is one of a release of etcd, and is in the cache.
+// hasRelease reports whether a program is one of a release of etcd or the built-in etcdutl, and is in the cache.
 func (s *Simulator) hasRelease(from source) bool {
 	var sum string
 	switch {
