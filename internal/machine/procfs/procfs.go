@@ -58,51 +58,6 @@ func Sockets(pid int) (inodes []string) {
 	return inodes
 }
 
-// Listeners returns the inodes and the owners of the sockets that listen on any of the TCP ports.
-func Listeners(ports ...int) (inodes, users []string) {
-	for _, s := range socketsIn("/proc/net/tcp", listening, ports) {
-		inodes, users = append(inodes, s.inode), append(users, s.user)
-	}
-	return inodes, users
-}
-
-// Bound returns the sockets in a process's network namespace that take TCP connections or UDP datagrams on any of the ports. It maps their
-// inodes to their ports.
-func Bound(pid int, ports []int) map[string]int {
-	tables, bound := fmt.Sprintf("/proc/%d/net/", pid), map[string]int{}
-	for _, s := range slices.Concat(socketsIn(tables+"tcp", listening, ports), socketsIn(tables+"udp", unconnected, ports)) {
-		bound[s.inode] = s.port
-	}
-	return bound
-}
-
-// The states of sockets that wait for clients.
-const listening, unconnected = "0A", "07"
-
-type socket struct {
-	inode, user string
-	port        int
-}
-
-// socketsIn returns the sockets with a state and one of some ports, from a table and from its twin for IPv6.
-func socketsIn(table, wanted string, ports []int) (found []socket) {
-	const address, state, user, inode = 1, 3, 7, 9 // see proc_net_tcp(5)
-	for _, path := range []string{table, table + "6"} {
-		text, _ := os.ReadFile(path) // the kernel may lack IPv6
-		for line := range strings.Lines(string(text)) {
-			fields := strings.Fields(line)
-			if len(fields) <= inode || fields[state] != wanted {
-				continue
-			}
-			hasPort := func(port int) bool { return strings.HasSuffix(fields[address], fmt.Sprintf(":%04X", port)) }
-			if i := slices.IndexFunc(ports, hasPort); i >= 0 {
-				found = append(found, socket{fields[inode], fields[user], ports[i]})
-			}
-		}
-	}
-	return found
-}
-
 // HidesDescriptors reports whether Sockets can't see those of a process, because it belongs to another user or isn't dumpable.
 func HidesDescriptors(pid int) bool {
 	_, err := os.Readlink(fmt.Sprintf("/proc/%d/fd/1", pid))
