@@ -27,7 +27,7 @@ func goCaches(ts *testscript.TestScript, neg bool, args []string) {
 	for name, value := range settings {
 		ts.Setenv(name, value)
 	}
-	for _, name := range []string{"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_FILE", "GOGC"} {
+	for _, name := range []string{"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "SSL_CERT_FILE"} {
 		ts.Setenv(name, os.Getenv(name))
 	}
 	ts.Setenv("HOME", ts.Getenv("WORK"))

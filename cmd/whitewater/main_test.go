@@ -66,6 +66,7 @@ func TestStories(t *testing.T) {
 			env.Setenv("EXAMPLES", examples)
 			env.Setenv("PATIENT", filepath.Join(examples, "../../cmd/whitewater/testdata/patient.yaml"))
 			env.Values[storyTest{}] = reflect.ValueOf(env.T()).FieldByName("T").Interface() // testscript only wraps it
+			env.Setenv("GOGC", os.Getenv("GOGC"))
 			env.Setenv("NO_COLOR", "1")
 			env.Setenv("GITHUB_ACTIONS", "")
 			return nil
