@@ -68,8 +68,10 @@ func ofStore(name string, driver cluster.Driver) capability.Declaration {
 // InSimulatedTime declares what a simulation provides. Real time provides everything.
 func InSimulatedTime(r capability.Requirement) *capability.Lack {
 	const prefix = "can't be simulated: "
-	if f, err := nemesis.Find(r.Name); r.Kind == capability.Permission && err == nil && f.NotSimulated != "" {
-		return &capability.Lack{Reason: prefix + f.NotSimulated}
+	if r.Kind == capability.Permission {
+		if f, err := nemesis.Find(r.Name); err == nil && f.NotSimulated != "" {
+			return &capability.Lack{Reason: prefix + f.NotSimulated}
+		}
 	}
 	return capability.Without(capability.Lack{Reason: prefix + "it needs the kernel"}, capability.Packets, capability.Limits)(r)
 }

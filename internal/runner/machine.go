@@ -18,8 +18,10 @@ var SkipProbes bool
 // thisMachine declares what this machine provides in real time, and what it has for simulations, by probing it.
 func thisMachine(r capability.Requirement) *capability.Lack {
 	probe := probes.Of(r)
-	if f, err := nemesis.Find(r.Name); r.Kind == capability.Permission && err == nil {
-		probe = f.CanHere
+	if r.Kind == capability.Permission {
+		if f, err := nemesis.Find(r.Name); err == nil {
+			probe = f.CanHere
+		}
 	}
 	if probe == nil || SkipProbes {
 		return nil

@@ -4,7 +4,6 @@ package spelling
 import (
 	"fmt"
 	"strings"
-	"unicode/utf8"
 )
 
 // UnknownError is the error of a word that isn't among the allowed ones.
@@ -34,11 +33,7 @@ func Nearest(word string, allowed []string) string {
 		return ""
 	}
 	best, least := "", 1+max(1, len(word)/3)
-	letters := utf8.RuneCountInString(word)
 	for _, candidate := range allowed {
-		if extra := utf8.RuneCountInString(candidate) - letters; max(extra, -extra) >= least { // each extra letter is a typo
-			continue
-		}
 		if d := typos(strings.ToLower(word), strings.ToLower(candidate)); d < least {
 			best, least = candidate, d
 		}
