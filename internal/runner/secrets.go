@@ -31,6 +31,9 @@ func checkCommands(s *scenarios.Scenario, store *target.Store) error {
 	for _, step := range s.Faults.At {
 		commands += "\n" + step.String()
 	}
+	if commands == "" {
+		return nil
+	}
 	all := secrets.Inherited()
 	if store != nil {
 		all = secrets.Union(all, store.Secrets)

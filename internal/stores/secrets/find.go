@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 )
 
 // secretName matches the names of variables, flags, fields, and headers that have a secret. Those that only say something about one, such
@@ -43,25 +42,8 @@ const maxInheritedBytes = 4096
 
 // Inherited returns the secrets in this process's environment, which client programs and the commands of faults inherit.
 func Inherited() Values {
-	environment := os.Environ()
-	inherited.Lock()
-	defer inherited.Unlock()
-	if inherited.found == nil || !slices.Equal(environment, inherited.from) {
-		inherited.from, inherited.found = environment, inEnvironment(environment)
-	}
-	return maps.Clone(inherited.found)
-}
-
-// inherited keeps the result of Inherited until the environment changes, because each run of a hunt asks for it several times.
-var inherited struct {
-	sync.Mutex
-	from  []string
-	found Values
-}
-
-func inEnvironment(environment []string) Values {
 	all := Values{}
-	for _, variable := range slices.Sorted(slices.Values(environment)) {
+	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
 		if name, value, _ := strings.Cut(variable, "="); len(value) <= maxInheritedBytes {
 			all.FindNamed(name, value)
 		}
