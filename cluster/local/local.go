@@ -212,8 +212,7 @@ func (m *Machine) Close() error {
 		return p.Kill(ctx)
 	})
 	if m.forked {
-		_, err := procs.Cleanup(ctx, []procs.Owned{{Kind: procs.Family, What: m.familyEntry()}})
-		errs = append(errs, err)
+		errs = append(errs, procs.EndFamily(ctx, m.familyEntry()))
 	}
 	for _, socket := range m.sockets {
 		os.Remove(filepath.Join(m.folder, socket)) // only a killed process leaves it

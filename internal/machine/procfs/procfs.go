@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,9 +47,8 @@ func Children(pid int) (pids []int) {
 
 // Sockets returns the inodes of a process's sockets.
 func Sockets(pid int) (inodes []string) {
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid)) // the pattern is valid
-	for _, file := range files {
-		target, _ := os.Readlink(file) // it may have been closed
+	for _, descriptor := range numbersIn(fmt.Sprintf("/proc/%d/fd", pid)) {
+		target, _ := os.Readlink(fmt.Sprintf("/proc/%d/fd/%d", pid, descriptor)) // it may have been closed
 		if inode, isSocket := strings.CutPrefix(target, "socket:"); isSocket {
 			inodes = append(inodes, strings.Trim(inode, "[]"))
 		}

@@ -30,7 +30,6 @@ type Owned struct{ Kind, What string }
 // Cleanup ends the processes among the entries, if pid and start time still match, and all of their families, and removes
 // control groups. It returns a line for each, and ignores other kinds of entries. It continues after an error.
 func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
-	var errs []error
 	var pids []string // of entries, and of families
 	groups := map[string]bool{}
 	for _, o := range owned {
@@ -42,21 +41,11 @@ func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
 	}
 	for _, o := range owned {
 		if o.Kind == Family {
-			pids = append(pids, family(o.What, groups, anyAge)...)
+			pids = append(pids, family(o.What, groups, 0)...)
 		}
 	}
-	for _, what := range pids {
-		pid, start, err := parse(what)
-		if err != nil {
-			errs = append(errs, err)
-			continue
-		}
-		killed, err := kill(ctx, pid, start)
-		if killed {
-			ended = append(ended, fmt.Sprintf("ended process %d", pid))
-		}
-		errs = append(errs, err)
-	}
+	ended, err = killAll(ctx, pids)
+	errs := []error{err}
 	for _, o := range owned {
 		if o.Kind != controlGroup {
 			continue
@@ -70,24 +59,32 @@ func Cleanup(ctx context.Context, owned []Owned) (ended []string, err error) {
 	return ended, errors.Join(errs...)
 }
 
-// EndFamily ends the processes that have the token of a family which this process has started. It is cheaper than Cleanup, because it
-// doesn't read the environments of older processes.
-func EndFamily(ctx context.Context, token string) error {
-	var members []Owned
-	for _, what := range family(token, nil, notOlderThanUs) {
-		members = append(members, Owned{Kind: "pid", What: what})
-	}
-	_, err := Cleanup(ctx, members)
+// EndFamily ends a family that this process has started, given its entry. It is cheaper than Cleanup, because it doesn't read the
+// environments of older processes.
+func EndFamily(ctx context.Context, entry string) error {
+	ownStart, _ := startTime(os.Getpid()) // without it, every process is looked at
+	since, _ := strconv.ParseUint(ownStart, 10, 64)
+	_, err := killAll(ctx, family(entry, nil, since))
 	return err
 }
 
-// ageLimit says which processes may belong to a family.
-type ageLimit int
-
-const (
-	anyAge ageLimit = iota
-	notOlderThanUs
-)
+// killAll ends processes, which are given as "PID STARTTIME", and returns a line for each. It continues after an error.
+func killAll(ctx context.Context, pids []string) (ended []string, err error) {
+	var errs []error
+	for _, what := range pids {
+		pid, start, err := parse(what)
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		killed, err := kill(ctx, pid, start)
+		if killed {
+			ended = append(ended, fmt.Sprintf("ended process %d", pid))
+		}
+		errs = append(errs, err)
+	}
+	return ended, errors.Join(errs...)
+}
 
 // removeGroup removes the control group of a process that has ended.
 func removeGroup(dir string) (removed bool, err error) {

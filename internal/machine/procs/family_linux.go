@@ -30,20 +30,16 @@ func awaitEnd(pid int) {
 	}
 }
 
-// family returns the processes of a family, as "PID STARTTIME".
-func family(what string, groups map[string]bool, age ageLimit) (members []string) {
+// family returns the processes of a family, as "PID STARTTIME". It skips those that started before since, in clock ticks after boot.
+func family(what string, groups map[string]bool, since uint64) (members []string) {
 	token, folder, _ := strings.Cut(what, " ")
 	if token == "" {
 		return nil
 	}
-	var earliest time.Duration
-	if age == notOlderThanUs {
-		ownStart, _ := startTime(os.Getpid()) // without it, every process is looked at
-		earliest = ticks([]string{ownStart})
-	}
 	for _, pid := range procfs.PIDs() {
 		start, err := startTime(pid)
-		if err != nil || pid == os.Getpid() || ticks([]string{start}) < earliest {
+		started, _ := strconv.ParseUint(start, 10, 64)
+		if err != nil || pid == os.Getpid() || started < since {
 			continue
 		}
 		if process := "/proc/" + strconv.Itoa(pid); marked(process, token) || within(process, folder, groups) {

@@ -13,4 +13,4 @@ func waitAndKillGroup(cmd *exec.Cmd) error {
 }
 
 // family can't read other processes' environments here, so a process that has left its group isn't found.
-func family(string, map[string]bool, ageLimit) []string { return nil }
+func family(string, map[string]bool, uint64) []string { return nil }
