@@ -129,7 +129,7 @@ func TestFromRootWithoutPassword(t *testing.T) {
 
 func TestFromAlarms(t *testing.T) {
 	t.Parallel()
-	releasestest.Tool(t, releases.Etcdutl)
+	tier.Slow(t, "it starts two clusters")
 	o := threeKeys(newOrigin(t, "", 1))
 	o.do(enableAuth, alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_NOSPACE), alarm(pb.AlarmRequest_ACTIVATE, pb.AlarmType_CORRUPT))
 	o.stopAll(syscall.SIGTERM)

@@ -22,8 +22,6 @@ import (
 	"github.com/whitewater-kv/whitewater/cluster/etcd/member"
 	"github.com/whitewater-kv/whitewater/history"
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
-	"github.com/whitewater-kv/whitewater/internal/stores/releases"
-	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 	"github.com/whitewater-kv/whitewater/internal/stores/view"
 )
 
@@ -126,7 +124,7 @@ func TestFrom(t *testing.T) {
 	for name, spec := range map[string]cluster.Spec{"folders": {From: o.folders, Direct: true}, "snapshot": {From: []string{o.snapshot}, Nodes: 1}} {
 		t.Run(name, func(t *testing.T) {
 			if name == "snapshot" {
-				releasestest.Tool(t, releases.Etcdutl)
+				tier.Slow(t, "it restores a snapshot")
 			}
 			spec.Dir, spec.KeepData, spec.Args = t.TempDir(), true, []string{"--warning-apply-duration=1ns"} // it logs the key of every request
 			rehearse(t, spec)
