@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -51,7 +50,6 @@ func leftOutPatterns(fast pass) map[string]string {
 	}
 	patterns := map[string]string{}
 	for pkg, all := range alternatives {
-		slices.Sort(all)
 		patterns[pkg] = strings.Join(all, "|")
 	}
 	return patterns
