@@ -72,11 +72,9 @@ func build(t *testing.T, pkg string) (string, error) {
 	}
 	program := filepath.Join(t.TempDir(), "member")
 	home, name := gomod.Home(".", located)
-	cmd := gocommand.New(t.Context(), "build", "-o", program, "--", name)
-	cmd.Dir = home
-	cmd.Env = append(cmd.Environ(), gocommand.BuildEnv()...)
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build %s: %w\n%s", pkg, err, said)
+	builder := gocommand.Builder{Dir: home}
+	if _, err := builder.Run(t.Context(), "build", "-o", program, "--", name); err != nil {
+		return "", fmt.Errorf("build %s: %w", pkg, err)
 	}
 	return program, nil
 }

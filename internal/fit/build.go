@@ -1,7 +1,6 @@
 package fit
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -92,12 +91,13 @@ func buildPackage(ctx context.Context, dir, pkg string, tags []string) (string, 
 		return path, nil
 	}
 	home, name := gomod.Home(dir, pkg)
-	cmd := gocommand.New(ctx, "build", "-buildvcs=false", "-tags="+strings.Join(tags, ","), "-o", path, "--", name)
-	cmd.Dir = home
-	cmd.Env = append(cmd.Environ(), gocommand.BuildEnv()...)
-	if said, err := cmd.CombinedOutput(); err != nil {
-		lines := strings.FieldsFunc(string(said), func(r rune) bool { return r == '\n' })
-		return "", &cluster.EnvironmentError{Doing: "build " + pkg, Err: cmp.Or(ctx.Err(), err), Tail: lines[max(0, len(lines)-10):]}
+	builder := gocommand.Builder{Dir: home}
+	if _, err := builder.Run(ctx, "build", "-buildvcs=false", "-tags="+strings.Join(tags, ","), "-o", path, "--", name); err != nil {
+		problem := &cluster.EnvironmentError{Doing: "build " + pkg, Err: err}
+		if failed, ok := errors.AsType[*gocommand.Error](err); ok {
+			problem.Err, problem.Tail = failed.Err, failed.Lines[max(0, len(failed.Lines)-10):]
+		}
+		return "", problem
 	}
 	built.paths[path] = true
 	cache.Use(filepath.Dir(path))

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/whitewater-kv/whitewater/internal/dev/tier"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/machine/probes"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay/wire"
 	"github.com/whitewater-kv/whitewater/internal/simulation/simulated"
@@ -145,7 +146,8 @@ func buildSuite(t *testing.T) *suite {
 	const calls = "./testdata/calls"
 	dir := t.TempDir()
 	s := &suite{withOverlay: buildForTest(t, recipe{folder: ".", pkg: calls}), inGo: dir + "/calls", inC: dir + "/posix", tracer: dir + "/tracer"}
-	if _, err := runGo(t.Context(), "go", ".", []string{"CGO_ENABLED=0"}, "build", "-o", dir, calls, "../../"+tracerSource.own); err != nil {
+	builder := gocommand.Builder{Env: []string{"CGO_ENABLED=0"}}
+	if _, err := builder.Run(t.Context(), "build", "-o", dir, calls, "../../"+tracerSource.own); err != nil {
 		t.Fatal(err)
 	}
 	said, err := exec.CommandContext(t.Context(), "gcc", "-pthread", "-o", s.inC, "testdata/posix/posix.c").CombinedOutput()

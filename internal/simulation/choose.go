@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/whitewater-kv/whitewater/cluster"
+	"github.com/whitewater-kv/whitewater/internal/machine/gocommand"
 	"github.com/whitewater-kv/whitewater/internal/simulation/overlay"
 )
 
@@ -101,7 +102,7 @@ func (g goSettings) fetch(ctx context.Context, toolchain, why string, say func(s
 
 // askGo asks outside of any module, so that no go.mod chooses the toolchain.
 func askGo(ctx context.Context, env ...string) (settings goSettings, err error) {
-	out, err := runGo(ctx, "go", os.TempDir(), env, "env", "-json", "GOVERSION", "GOROOT", "GOMODCACHE", "GOEXPERIMENT", "GOTOOLCHAIN")
+	out, err := gocommand.Builder{Dir: os.TempDir(), Env: env}.Run(ctx, "env", "-json", "GOVERSION", "GOROOT", "GOMODCACHE", "GOEXPERIMENT", "GOTOOLCHAIN")
 	if err == nil {
 		err = json.Unmarshal(out, &settings)
 	}

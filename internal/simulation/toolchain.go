@@ -95,9 +95,9 @@ func (from source) flags() []string {
 		return coverFlags(nil)
 	}
 	if from.own != "" && !from.server {
-		// The linker drops a harness's debugging information anyway. Its dependencies keep theirs, so that they are compiled only once for
-		// the harness and the server.
-		return []string{"-gcflags=work=-dwarf=false"}
+		// The linker drops a harness's debugging information anyway. Most dependencies keep theirs, so that they are compiled only once for
+		// the harness and the server. etcd's packages can't be shared, because the server's have coverage counters.
+		return []string{"-gcflags=work=-dwarf=false", "-gcflags=go.etcd.io/...=-dwarf=false"}
 	}
 	return nil
 }
@@ -154,27 +154,5 @@ func (t *toolchain) run(ctx context.Context, r recipe, command string, args ...s
 // plain runs the go command in a recipe's directory, with its environment and without its flags.
 func (t *toolchain) plain(ctx context.Context, r recipe, args ...string) ([]byte, error) {
 	fixed := []string{"GOROOT=" + t.root, "GOTOOLCHAIN=local", "GOFLAGS=-buildvcs=false", "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64", "GOAMD64=v1"}
-	return runGo(ctx, filepath.Join(t.root, "bin", "go"), r.folder, append(fixed, r.env...), args...)
-}
-
-// shownLines is how much of the go command's complaints an error has.
-const shownLines = 10
-
-// runGo returns the output of the go command.
-func runGo(ctx context.Context, program, folder string, env []string, args ...string) ([]byte, error) {
-	cmd := gocommand.At(ctx, program, args...)
-	cmd.Dir, cmd.Env = folder, slices.Concat(os.Environ(), gocommand.BuildEnv(), env)
-	var said bytes.Buffer
-	cmd.Stderr = &said
-	out, err := cmd.Output()
-	if ctx.Err() != nil {
-		return nil, ctx.Err()
-	}
-	if err != nil {
-		lines := slices.DeleteFunc(strings.Split(said.String(), "\n"), func(line string) bool {
-			return line == "" || strings.HasPrefix(line, "go: downloading ")
-		})
-		return nil, fmt.Errorf("go %s: %s", args[0], strings.Join(append([]string{err.Error()}, lines[:min(len(lines), shownLines)]...), "\n  | "))
-	}
-	return out, nil
+	return gocommand.Builder{Path: filepath.Join(t.root, "bin", "go"), Dir: r.folder, Env: append(fixed, r.env...)}.Run(ctx, args...)
 }

@@ -1,6 +1,8 @@
 package gocommand
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 
@@ -46,7 +48,26 @@ func TestCollectorSettings(t *testing.T) {
 
 func TestTheUsersMemoryLimitWins(t *testing.T) {
 	t.Setenv("GOMEMLIMIT", "500MiB")
-	if got := BuildEnv(); got != nil {
+	if got := buildEnv(); got != nil {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestBuilderReturnsOutputOrDiagnostics(t *testing.T) {
+	builder := Builder{Dir: t.TempDir(), Env: []string{"GOARCH=riscv64"}}
+	if out, err := builder.Run(t.Context(), "env", "GOARCH"); string(out) != "riscv64\n" || err != nil {
+		t.Errorf("got %q and %v", out, err)
+	}
+	_, err := builder.Run(t.Context(), "build", "missing.go")
+	if _, ok := errors.AsType[*Error](err); !ok || !strings.HasPrefix(err.Error(), "go build: exit status 1\n  | ") || !strings.Contains(err.Error(), "missing.go") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestBuilderReturnsTheContextsError(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := (Builder{}).Run(ctx, "version"); err != context.Canceled {
+		t.Errorf("got %v", err)
 	}
 }

@@ -1,13 +1,11 @@
 package releases
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -72,30 +70,22 @@ func goCommand(ctx context.Context, dir string, args ...string) ([]byte, error) 
 	if _, err := exec.LookPath("go"); err != nil {
 		return nil, fmt.Errorf("%w: releases are built with Go; install it from https://go.dev/dl, or pass a downloaded etcd with --binary", err)
 	}
-	cmd := gocommand.New(ctx, args...)
-	cmd.Dir = dir
-	cmd.Env = slices.Concat(os.Environ(), gocommand.BuildEnv(), []string{"GOFLAGS=-mod=mod", "GOWORK=off", "GO111MODULE=on", "CGO_ENABLED=0"})
-	var out, errs bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errs
-	err := cmd.Run()
-	if ctx.Err() != nil {
-		return nil, ctx.Err()
+	env := []string{"GOFLAGS=-mod=mod", "GOWORK=off", "GO111MODULE=on", "CGO_ENABLED=0"}
+	out, err := gocommand.Builder{Dir: dir, Env: env}.Run(ctx, args...)
+	if failed, ok := errors.AsType[*gocommand.Error](err); ok {
+		return nil, fmt.Errorf("go %s: %s", args[0], reason(failed))
 	}
-	if err != nil {
-		return nil, fmt.Errorf("go %s: %s", args[0], reason(errs.String(), err))
-	}
-	return out.Bytes(), nil
+	return out, err
 }
 
-// reason returns the line of the go command's output that explains why it failed. Lines about downloads and the headings of
+// reason returns the line of the go command's output that explains why it failed. Lines about changes to go.mod and the headings of
 // packages don't.
-func reason(out string, err error) string {
-	for line := range strings.Lines(out) {
+func reason(failed *gocommand.Error) string {
+	for _, line := range failed.Lines {
 		line = strings.TrimSpace(line)
-		if line != "" && !strings.HasPrefix(line, "go: downloading ") && !strings.HasPrefix(line, "go: added ") &&
-			!strings.HasPrefix(line, "go: upgraded ") && !strings.HasPrefix(line, "#") {
+		if line != "" && !strings.HasPrefix(line, "go: added ") && !strings.HasPrefix(line, "go: upgraded ") && !strings.HasPrefix(line, "#") {
 			return strings.TrimPrefix(line, "go: ")
 		}
 	}
-	return err.Error()
+	return failed.Err.Error()
 }
