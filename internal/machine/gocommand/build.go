@@ -24,7 +24,8 @@ type Builder struct {
 func (b Builder) Run(ctx context.Context, args ...string) ([]byte, error) {
 	cmd := at(ctx, cmp.Or(b.Path, "go"), args...)
 	cmd.Dir = b.Dir
-	cmd.Env = slices.Concat(cmd.Environ(), buildEnv(), b.Env)
+	// cmd.Environ would set PWD to Dir. If that is a symbolic link, the go command would then look for go.mod above the link.
+	cmd.Env = slices.Concat(os.Environ(), buildEnv(), b.Env)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -47,11 +48,14 @@ type Error struct {
 	Lines      []string // its standard error, without the lines about downloads
 }
 
-// shownLines limits how much of the go command's output an error message has.
-const shownLines = 10
+// shownLines limits how much of the go command's output an error message has. The compiler stops after a heading and ten errors.
+const shownLines = 12
 
 func (e *Error) Error() string {
 	lines := append([]string{e.Err.Error()}, e.Lines[:min(len(e.Lines), shownLines)]...)
+	if omitted := len(e.Lines) - shownLines; omitted > 0 {
+		lines = append(lines, fmt.Sprintf("… and %d more", omitted))
+	}
 	return fmt.Sprintf("go %s: %s", e.Subcommand, strings.Join(lines, "\n  | "))
 }
 

@@ -3,6 +3,9 @@ package gocommand
 import (
 	"context"
 	"errors"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,5 +72,26 @@ func TestBuilderReturnsTheContextsError(t *testing.T) {
 	cancel()
 	if _, err := (Builder{}).Run(ctx, "version"); err != context.Canceled {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestBuilderFindsTheModuleOfALinkedDirectory(t *testing.T) {
+	here, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	link := filepath.Join(t.TempDir(), "server")
+	if err := os.Symlink(here, link); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := (Builder{Dir: link}).Run(t.Context(), "env", "GOMOD"); !strings.HasSuffix(string(out), "go.mod\n") {
+		t.Errorf("got %q and %v", out, err)
+	}
+}
+
+func TestErrorCountsOmittedLines(t *testing.T) {
+	err := &Error{Subcommand: "build", Err: errors.New("exit status 1"), Lines: slices.Repeat([]string{"undefined: x"}, shownLines+3)}
+	if got := err.Error(); strings.Count(got, "undefined") != shownLines || !strings.HasSuffix(got, "… and 3 more") {
+		t.Errorf("got %s", got)
 	}
 }
