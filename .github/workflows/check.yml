@@ -8,7 +8,7 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 100 # more than the timeout of the slow tests, so that a hung test prints its stack traces
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
