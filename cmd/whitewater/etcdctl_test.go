@@ -16,7 +16,7 @@ import (
 	"github.com/whitewater-kv/whitewater/internal/stores/releases/releasestest"
 )
 
-// realEtcdctl has a slow story use etcd's own etcdctl from here on.
+// realEtcdctl makes a slow story use etcd's own etcdctl from here on.
 func realEtcdctl(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Setenv("REAL_ETCDCTL", releasestest.Tool(ts.Value(storyTest{}).(*testing.T), releases.Etcdctl))
 }

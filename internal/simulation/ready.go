@@ -15,15 +15,15 @@ func (s *Simulator) Unbuilt(cfg Config) (titles []string) {
 	// The run itself reports what is wrong with its scenario.
 	sources, _ := sourcesOf(cfg, harness.ExactSchedule(cfg.Scenario))
 	for _, from := range sources {
-		if _, built := s.built[from.source]; !built && !s.hasRelease(from.source) && from.as != harnessName {
+		if _, built := s.built[from.source]; !built && !s.isCached(from.source) && from.as != harnessName {
 			titles = append(titles, from.title)
 		}
 	}
 	return slices.Compact(titles)
 }
 
-// hasRelease reports whether a program is one of a release of etcd or the built-in etcdutl, and is in the cache.
-func (s *Simulator) hasRelease(from source) bool {
+// isCached reports whether the cache has a program. That is only known in advance for etcd's releases and the built-in etcdutl.
+func (s *Simulator) isCached(from source) bool {
 	var sum string
 	switch {
 	case s.tool == nil:

@@ -45,7 +45,7 @@ const (
 )
 
 var (
-	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutGRPC + "," + withoutServer + "," + withoutReports}
+	etcdHarness  = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/etcd", tags: withoutServer + "," + withoutReports}
 	storeHarness = source{title: "Whitewater's harness", own: "./cmd/whitewater/simulated/store", tags: withoutGRPC + "," + withoutReports}
 	builtInEtcd  = source{title: "the built-in etcd", own: "./cluster/etcd/member/server", server: true}
 	// builtInEtcdutl is a tool of our go.mod, so it shares most packages with the harness.

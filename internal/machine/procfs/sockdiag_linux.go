@@ -53,7 +53,7 @@ var errDiagRefused = errors.New("the kernel doesn't list sockets")
 
 // appendResponses reads the responses to one request.
 func appendResponses(all []socket, fd int) ([]socket, error) {
-	buffer := make([]byte, 32<<10) // the kernel sends no longer datagrams
+	buffer := make([]byte, 32<<10) // the kernel's datagrams are at most this long
 	for {
 		n, err := syscall.Read(fd, buffer)
 		if err != nil {

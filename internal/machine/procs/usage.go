@@ -12,7 +12,7 @@ type Usage struct {
 	// Stolen is the part of All in which a hypervisor ran other virtual machines instead.
 	Stolen time.Duration
 
-	processes map[int]process // all that are visible, by pid
+	processes map[int]process // those that were read, by pid
 }
 
 type process struct {

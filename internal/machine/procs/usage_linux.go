@@ -33,7 +33,7 @@ func ReadUsage() (Usage, bool) {
 	return u, u.All > 0 && len(u.processes) > 0
 }
 
-// ReadOwnUsage is the part of ReadUsage that is about this process and its descendants. It only asks other processes for their marks,
+// ReadOwnUsage is the part of ReadUsage that is about this process and its descendants. For other processes, it only reads the mark,
 // which is much cheaper than reading their files.
 func ReadOwnUsage() (Usage, bool) {
 	if !listsChildren() {
