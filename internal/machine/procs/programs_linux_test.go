@@ -1,3 +1,5 @@
+//go:build !whitewater_portable
+
 package procs
 
 import "testing"
