@@ -5,6 +5,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/whitewater-kv/whitewater/internal/machine/sockets"
 )
 
 // Listeners returns the inodes and the owners of the sockets that listen on any of the TCP ports.
@@ -34,6 +36,15 @@ func tcpListeners(pid int, ports []int) []socket {
 		}
 	}
 	return socketsIn(fmt.Sprintf("/proc/%d/net/tcp", pid), listening, ports)
+}
+
+// askForListeners asks the kernel for the listening TCP sockets of this thread's network namespace.
+func askForListeners() (all []socket, err error) {
+	listeners, err := sockets.Listeners()
+	for _, l := range listeners {
+		all = append(all, socket{inode: fmt.Sprint(l.Inode), user: fmt.Sprint(l.User), port: int(l.Port)})
+	}
+	return all, err
 }
 
 func inOurNetwork(pid int) bool {

@@ -1,5 +1,5 @@
-// Package sockets works with TCP connections below package net: it reads what the kernel knows about their packets, and saves processor time
-// on reads and writes. It needs no special rights.
+// Package sockets works with TCP connections below package net: it reads what the kernel knows about their packets and listeners, and saves
+// processor time on reads and writes. It needs no special rights.
 package sockets
 
 // Connection has the counters of one TCP connection, in the direction of the other side.
@@ -14,4 +14,10 @@ type Connection struct {
 // Disturbed returns how often a packet was lost, repeated, or overtaken. It may become less when the other side answers again.
 func (c Connection) Disturbed() int64 {
 	return int64(c.Repeated) + int64(c.Doubled) + int64(c.Swapped) + int64(c.Blocked)
+}
+
+// Listener is a TCP socket that accepts connections.
+type Listener struct {
+	Port        uint16
+	User, Inode uint32
 }

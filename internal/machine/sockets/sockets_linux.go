@@ -18,6 +18,7 @@ const (
 	byFamily       = 20 // SOCK_DIAG_BY_FAMILY
 	tcpInfo        = 2  // INET_DIAG_INFO
 	timeWait       = 6  // TCP_TIME_WAIT: closed connections, which have no counters
+	listening      = 10 // TCP_LISTEN
 	requestBytes   = 56 // struct inet_diag_req_v2
 	answerBytes    = 72 // struct inet_diag_msg
 	attributeBytes = 4  // struct rtattr
@@ -31,8 +32,42 @@ const (
 	swappedAt  = 220 // tcpi_reord_seen
 )
 
+// Places in struct inet_diag_msg.
+const (
+	portAt  = 4  // idiag_sport, in network byte order
+	userAt  = 64 // idiag_uid
+	inodeAt = 68 // idiag_inode
+)
+
 // To returns the connections of this network namespace to an address.
 func To(peer netip.Addr) (all []Connection, err error) {
+	replies, err := dumpTCP(^uint32(1<<timeWait), 1<<(tcpInfo-1))
+	if err != nil {
+		return nil, fmt.Errorf("connections to %s: %w", peer, err)
+	}
+	for _, data := range replies {
+		if remote(data) == peer.Unmap() {
+			all = append(all, connection(data))
+		}
+	}
+	return all, nil
+}
+
+// Listeners returns the listening TCP sockets of this network namespace.
+func Listeners() (all []Listener, err error) {
+	replies, err := dumpTCP(1<<listening, 0)
+	for _, data := range replies {
+		all = append(all, Listener{
+			Port:  binary.BigEndian.Uint16(data[portAt:]),
+			User:  binary.NativeEndian.Uint32(data[userAt:]),
+			Inode: binary.NativeEndian.Uint32(data[inodeAt:]),
+		})
+	}
+	return all, err
+}
+
+// dumpTCP returns a struct inet_diag_msg for each TCP socket in some states, followed by the wanted extensions. Both are bit masks.
+func dumpTCP(states uint32, extensions byte) (all [][]byte, err error) {
 	fd, err := syscall.Socket(syscall.AF_NETLINK, syscall.SOCK_RAW|syscall.SOCK_CLOEXEC, sockDiag)
 	if err != nil {
 		return nil, os.NewSyscallError("socket", err)
@@ -41,19 +76,15 @@ func To(peer netip.Addr) (all []Connection, err error) {
 	buffer := make([]byte, 64<<10)
 	for _, family := range []byte{syscall.AF_INET, syscall.AF_INET6} { // a server for both has the others' IPv4 addresses in IPv6 form
 		request := make([]byte, requestBytes)
-		request[0], request[1], request[2] = family, syscall.IPPROTO_TCP, 1<<(tcpInfo-1)
-		binary.NativeEndian.PutUint32(request[4:], ^uint32(1<<timeWait)) // in all other states
+		request[0], request[1], request[2] = family, syscall.IPPROTO_TCP, extensions
+		binary.NativeEndian.PutUint32(request[4:], states)
 		replies, err := AskKernel(fd, buffer, byFamily, syscall.NLM_F_DUMP, request)
 		if err != nil {
-			return nil, fmt.Errorf("connections to %s: %w", peer, err)
+			return nil, err
 		}
-		for _, data := range replies {
-			if len(data) >= answerBytes && remote(data) == peer.Unmap() {
-				all = append(all, connection(data))
-			}
-		}
+		all = append(all, replies...)
 	}
-	return all, nil
+	return slices.DeleteFunc(all, func(data []byte) bool { return len(data) < answerBytes }), nil
 }
 
 // AskKernel sends a request on a netlink socket, and returns the payloads of the replies. The buffer must have room for the largest reply.

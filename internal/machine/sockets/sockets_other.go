@@ -21,3 +21,6 @@ func WriteRequest(conn net.Conn, p []byte) (int, error) { return conn.Write(p) }
 func To(netip.Addr) ([]Connection, error) {
 	return nil, errors.New("only Linux counts the packets of each connection")
 }
+
+// Listeners fails, because only Linux has sock_diag.
+func Listeners() ([]Listener, error) { return nil, errors.ErrUnsupported }
