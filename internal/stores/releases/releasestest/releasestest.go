@@ -36,8 +36,8 @@ func Tool(t *testing.T, p releases.Program) string {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, filepath.Base(os.Args[0]), string(p))
-	if out, err := gocommand.New(t.Context(), "build", "-o", path, "go.etcd.io/etcd/"+string(p)+"/v3").CombinedOutput(); err != nil {
-		t.Fatalf("build %s: %v\n%s", p, err, out)
+	if _, err := (gocommand.Builder{}).Run(t.Context(), "build", "-o", path, "go.etcd.io/etcd/"+string(p)+"/v3"); err != nil {
+		t.Fatalf("build %s: %v", p, err)
 	}
 	built.paths[p] = path
 	return path
